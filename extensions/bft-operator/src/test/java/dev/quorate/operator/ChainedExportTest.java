@@ -14,6 +14,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Exports of real clusters at level 6, through the commands. */
+/** Exports of real clusters with a chained journal, through the commands. */
 @Tag("long")
 class ChainedExportTest {
     @TempDir
@@ -43,6 +44,15 @@ class ChainedExportTest {
 
     private void start(UnaryOperator<TestClusterBuilder> options) {
         cluster = options.apply(TestCluster.of(Depot::service).clients(2)).open();
+        file = dir.resolve("export");
+    }
+
+    /** Until the level is raised, entries are written as at level 5. */
+    private void startUnchained() {
+        cluster = TestCluster.of(() -> OldLevels.writingAt(5, 1, Depot.service()))
+                .clients(2)
+                .versions(new Versions(Versions.oldestLevel(), 0))
+                .open();
         file = dir.resolve("export");
     }
 
@@ -185,9 +195,10 @@ class ChainedExportTest {
 
     @Test
     void pagesOfLevelFiveAreContinuedByTheChain() throws Exception {
-        start(builder -> builder.versions(new Versions(5, 0)));
+        startUnchained();
         Path receipt = Files.writeString(dir.resolve("receipt"), write("tin").toText());
         export(0, file);
+        Exports.dropHead(file);
         write("tea");
         cluster.change(change -> change.raiseLevel());
         Instant from = timeOf(write("rum")).plusMillis(1);
@@ -260,7 +271,7 @@ class ChainedExportTest {
 
     @Test
     void aCopyThatCannotShowWhereItsPeriodBeginsSaysSo() throws Exception {
-        start(builder -> builder.versions(new Versions(5, 0)));
+        startUnchained();
         Instant from = timeOf(write("tin")).plusMillis(1);
         cluster.change(change -> change.raiseLevel());
         cluster.advance(Duration.ofMinutes(1));

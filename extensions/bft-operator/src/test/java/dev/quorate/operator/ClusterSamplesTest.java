@@ -1,13 +1,13 @@
 package dev.quorate.operator;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
@@ -25,6 +25,8 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.Parcels.Parcel;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.OldLevels;
+import dev.quorate.testing.Python;
 import dev.quorate.testing.SshAgent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,12 +53,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Clusters that were stored at levels 4 to 7 open whole. Never write these samples again.
+ * Clusters that were stored at levels 4 to 7 open whole, and reach the newest level. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
@@ -114,6 +117,7 @@ class ClusterSamplesTest {
     void allIsThereAndTheWaitingTimersFire(String sample) throws Exception {
         unpack(sample);
         Epoch stored = new ClusterFolder(directory).config().epoch();
+        int raises = new ClusterFolder(directory).config().versions().awaitsRaise() ? 2 : 1;
         try (TestCluster cluster = open(directory)) {
             Reminders reminders = ObjectClient.of(Reminders.class, cluster.client(0));
             assertThat(reminders.fired()).containsExactly("state soon for 1", "log soon for 1");
@@ -127,10 +131,7 @@ class ClusterSamplesTest {
             assertThat(run("export-journal", directory, export))
                     .contains(": 1. The next number is " + (exported + 1) + ".");
             run("export-journal", directory, again);
-            assertThat(ExportJournalTest.readable(Files.readString(again)))
-                    .isEqualTo(ExportJournalTest.readable(Files.readString(export))
-                            // The stored export began in epoch 1.
-                            .replace("\"exportEpoch\":\"1\"", "\"exportEpoch\":\"" + stored.number() + "\""));
+            assertThat(entries(again)).isEqualTo(entries(export));
             run("check-journal", directory, again, Exports.untilItsEnd(again));
 
             assertThat(fireAll(cluster)).endsWith("state aa for 1", "state b for 1", "log aa for 1", "log b for 1");
@@ -138,7 +139,8 @@ class ClusterSamplesTest {
             cluster.awaitCaughtUp();
             assertThat(cluster.replicas()).hasSize(cluster.config().n()).allSatisfy(replica -> {
                 assertThat(replica.status().rejoining()).isEmpty();
-                assertThat(replica.cluster().epoch()).isEqualTo(stored);
+                assertThat(replica.cluster().epoch().number()).isEqualTo(stored.number() + raises);
+                assertThat(replica.cluster().epoch().renewals()).isZero();
             });
         }
     }
@@ -153,6 +155,7 @@ class ClusterSamplesTest {
 
         Path restored = directory.resolve("restored");
         run("restore", restored, directory.resolve("stores.backup"), "--from", directory);
+        assertThat(new ClusterFolder(restored).config().versions().level()).isEqualTo(Versions.oldestLevel());
         try (TestCluster cluster = open(restored)) {
             assertThat(fireAll(cluster)).contains("log soon for 1", "state aa for 1", "log aa for 1");
         }
@@ -169,6 +172,37 @@ class ClusterSamplesTest {
 
         assertThat(run("recover", directory, directory.resolve("stores.backup"), decision))
                 .contains("The decision is carried out");
+    }
+
+    /** The stored decision names the sample's ports, so this test makes one with the same terms for ports that are free. */
+    @ParameterizedTest
+    @MethodSource("samples")
+    void aPendingDecisionTakesEffectBeforeTheRaise(String sample) throws Exception {
+        unpack(sample);
+        Properties terms = new Properties();
+        terms.load(new StringReader(Files.readString(directory.resolve("sample.decision"), ISO_8859_1)
+                .split("\n\n", 2)[0]));
+        try (TestCluster cluster =
+                TestCluster.of(service).folder(directory).manualStart().open()) {
+            run(
+                    "recover",
+                    directory,
+                    directory.resolve("stores.backup"),
+                    "--refuse",
+                    terms.get("refuse"),
+                    "--accept-changes",
+                    terms.get("changes"));
+            long next = cluster.config().epoch().number() + 1;
+            cluster.startAll();
+            cluster.await("the decision's epoch", () -> cluster.config().epoch().number() == next);
+            raiseAndKill(cluster);
+
+            Reminders reminders = ObjectClient.of(Reminders.class, cluster.client(0));
+            assertThat(reminders.fired()).containsExactly("state soon for 1", "log soon for 1");
+            assertThat(reminders.remind(Set.of(), Duration.ZERO))
+                    .as("one call fewer")
+                    .isEqualTo(4);
+        }
     }
 
     @ParameterizedTest
@@ -236,6 +270,60 @@ class ClusterSamplesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"level-5-pbft, true", "level-5-minbft, true", "level-5-pbft, false"})
+    void aTimerOfLevel5KeepsItsNameOnlyAfterTheRaiseAlsoAtAReplicaThatWasAway(String sample, boolean isRaised)
+            throws Exception {
+        unpack(sample);
+        try (TestCluster cluster = start(directory)) {
+            cluster.kill(2);
+            if (isRaised) {
+                OldLevels.raiseIfAwaited(cluster);
+            }
+            cluster.change(change -> change.removeClient(new ClientId(1)));
+            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 4));
+            cluster.start(2);
+            OldLevels.raiseIfAwaited(cluster);
+            cluster.awaitCaughtUp();
+            long end = Journal.read(cluster.client(0), 0).get().end();
+
+            fireAll(cluster);
+
+            assertThat(Journal.read(cluster.client(0), end).get().entries())
+                    .filteredOn(entry -> entry.client().value() == 1)
+                    .isNotEmpty()
+                    .allSatisfy(entry -> assertThat(entry.clientName())
+                            .isEqualTo(isRaised ? Optional.of("acme") : Optional.empty()));
+            cluster.awaitCaughtUp();
+        }
+    }
+
+    /** Below level 6, a configuration does not show whether a recovery has ended the receipt's epoch. */
+    @ParameterizedTest
+    @ValueSource(strings = {"level-4-pbft", "level-4-minbft"})
+    void aLaterConfigurationOfLevel4LeavesADoubtAboutAReceipt(String sample) throws Exception {
+        unpack(sample);
+        Path receipt = directory.resolve("log.receipt");
+        try (TestCluster cluster = start(directory)) {
+            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 3));
+        }
+        Path later = Files.copy(new ClusterFolder(directory).configFile(), directory.resolve("later.yaml"));
+
+        Process script = new ProcessBuilder(
+                        Python.with("ecdsa, yaml"),
+                        "../../docs/examples/check_receipt.py",
+                        later.toString(),
+                        receipt.toString(),
+                        "--no-strict")
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(new String(script.getInputStream().readAllBytes(), UTF_8))
+                .startsWith("warning: the receipt may have been undone");
+        assertThat(script.waitFor()).isZero();
+        assertThat(run("check-receipt", later, receipt, "--no-strict")).contains("may have been undone", "log aa");
+    }
+
+    @ParameterizedTest
     @MethodSource("level6")
     void aRevokedClientsTimerKeepsItsName(String sample) throws Exception {
         unpack(sample);
@@ -288,11 +376,9 @@ class ClusterSamplesTest {
         unpack(sample);
         Path export = directory.resolve("journal.jsonl");
         String stored = Files.readString(export);
-        try (TestCluster cluster = open(directory)) {
+        try (TestCluster cluster = start(directory)) {
             cluster.kill(0);
-            while (cluster.config().versions().level() < Versions.newestLevel()) {
-                cluster.change(ClusterChange::raiseLevel);
-            }
+            OldLevels.raiseToNewest(cluster);
             requireFirstOutcome(cluster, "log", 4);
             assertThat(ObjectClient.of(Reminders.class, cluster.client(1)).remind(Set.of(), Duration.ZERO))
                     .isEqualTo(5);
@@ -332,7 +418,30 @@ class ClusterSamplesTest {
         return reminders.fired();
     }
 
+    /** The lines of an export without their receipts, and without the epoch in which they were exported. */
+    private static String entries(Path export) throws IOException {
+        return ExportJournalTest.readable(Files.readString(export)).replaceAll("\"exportEpoch\":\"\\d+\"", "");
+    }
+
+    /** Returns the cluster after it has been raised to the newest level, was killed, and has started again. */
     private TestCluster open(Path folder) {
+        TestCluster cluster = start(folder);
+        try {
+            raiseAndKill(cluster);
+            return cluster;
+        } catch (RuntimeException | AssertionError e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static void raiseAndKill(TestCluster cluster) {
+        OldLevels.raiseToNewest(cluster);
+        cluster.killAll();
+        cluster.startAll();
+    }
+
+    private TestCluster start(Path folder) {
         return TestCluster.of(service).folder(folder).open();
     }
 

@@ -4,6 +4,7 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.timer.MapTimers;
+import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,6 +37,7 @@ final class EggTimers extends MapService {
     }
 
     static void awaitFired(TestCluster cluster, int replica) {
-        cluster.await("a timer", () -> ((EggTimers) cluster.service(replica)).fired.get() > 0);
+        cluster.await(
+                "a timer", () -> ((EggTimers) ForwardingService.unwrap(cluster.service(replica))).fired.get() > 0);
     }
 }

@@ -12,6 +12,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,17 +27,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Exports in signed pages, at level 5 unless a test names another. See also {@link ChainedExportTest}. */
+/** Exports in signed pages, of entries that were written under the rules of level 5 unless a test names another. See also {@link ChainedExportTest}. */
 @Tag("long")
 class ExportJournalTest {
     @TempDir
     private Path dir;
 
     private TestCluster cluster;
+    private boolean isChained;
 
     /** Returns the path for the export. */
-    private Path start(UnaryOperator<TestClusterBuilder> options) {
-        cluster = options.apply(TestCluster.of(Depot::service).clients(2).versions(new Versions(5, 0)))
+    private Path start(int level, UnaryOperator<TestClusterBuilder> options) {
+        isChained = level >= 6;
+        cluster = options.apply(TestCluster.of(() -> OldLevels.writingAt(level, 1, Depot.service()))
+                        .clients(2)
+                        .versions(new Versions(Versions.oldestLevel(), 0)))
                 .open();
         return dir.resolve("export");
     }
@@ -46,8 +51,13 @@ class ExportJournalTest {
         cluster.close();
     }
 
-    private String export(int exitCode, Path file) {
-        return run(exitCode, "export-journal", cluster.folder().path(), file);
+    /** Unless the entries are chained, the file then has only pages, as those of earlier releases do. */
+    private String export(int exitCode, Path file) throws IOException {
+        String printed = run(exitCode, "export-journal", cluster.folder().path(), file);
+        if (!isChained && exitCode != 2) {
+            Exports.dropHead(file);
+        }
+        return printed;
     }
 
     private String check(int exitCode, Path file) {
@@ -67,7 +77,7 @@ class ExportJournalTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void anEditedFileIsRefusedAndACutPageIsCompletedEvenAfterExpiry(Protocol protocol) throws Exception {
-        Path file = start(builder -> builder.protocol(protocol));
+        Path file = start(5, builder -> builder.protocol(protocol));
         for (int shelf = 0; shelf < 3; shelf++) {
             store(cluster.client(1), shelf, "tin");
         }
@@ -98,12 +108,12 @@ class ExportJournalTest {
 
     @Test
     void anUnsignedExportGoesOnWithSignedPages() throws Exception {
-        Path file = start(builder -> builder.versions(new Versions(3, 0)));
+        Path file = start(3, builder -> builder);
         store(cluster.client(1), 1, "\ud83d");
-        assertThat(export(0, file)).contains("unsigned");
-        // Release 84570080 left half a surrogate pair in its string.
-        Files.writeString(file, Files.readString(file).replaceFirst("\"goods\":[^,]*", "\"goods\":\"\\\\uD83D\""));
-        cluster.change(change -> change.raiseLevel());
+        export(0, file);
+        // Below level 4, pages had no receipts. Release 84570080 also left half a surrogate pair in its string.
+        Files.writeString(
+                file, readable(Files.readString(file)).replaceFirst("\"goods\":[^,]*", "\"goods\":\"\\\\uD83D\""));
         store(cluster.client(1), 2, "tea");
         assertThat(export(0, file)).doesNotContain("warning");
         assertThat(check(3, file)).contains("'verified': '1'", "'unsigned': '1'");
@@ -112,9 +122,7 @@ class ExportJournalTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 5", "MINBFT, 5", "PBFT, 6", "MINBFT, 6"})
     void aBackupShowsTheExportedEntriesEvenIfTheyComeInPieces(Protocol protocol, int level) throws Exception {
-        Path file = start(builder -> builder.protocol(protocol)
-                .versions(new Versions(level, 0))
-                .limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
+        Path file = start(level, builder -> builder.protocol(protocol).limit(Limit.MAX_OPERATION_BYTES, 1_200_000));
         store(cluster.client(1), 1, "tin");
         String large = "x".repeat(StateMap.MAX_VALUE_BYTES);
         assertThatThrownBy(() -> store(cluster.client(1), 1, large)).hasMessage("taken");
@@ -137,7 +145,7 @@ class ExportJournalTest {
 
     @Test
     void anExportResumesWhereverItWasCutAndReportsAGapOnce() throws Exception {
-        Path file = start(builder -> builder);
+        Path file = start(5, builder -> builder);
         for (int shelf = 0; shelf < 3; shelf++) {
             store(cluster.client(1), shelf, "x".repeat(150_000));
         }
@@ -168,7 +176,7 @@ class ExportJournalTest {
     @CsvSource({"5, entry 0 differs, entry 1 differs", "6, chain is broken, chain is broken"})
     void anExportLeavesOtherFilesAndHistoriesAlone(int level, String firstEdited, String secondEdited)
             throws Exception {
-        Path file = start(builder -> builder.versions(new Versions(level, 0)));
+        Path file = start(level, builder -> builder);
         store(cluster.client(1), 1, "tin");
         store(cluster.client(1), 2, "tea");
         assertThat(run(1, "export-journal", cluster.folder().path(), file, "--client", 1))

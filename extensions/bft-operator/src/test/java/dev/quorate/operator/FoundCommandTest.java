@@ -92,13 +92,22 @@ class FoundCommandTest {
     @Test
     void aClusterForTryingThingsOutHasTheNewestLevelAndOneClientThatMayBackUp() throws IOException {
         terminal.expect(0, "init", at("new"), "--clients", "2");
-        terminal.expect(0, "init", at("old"), "--level", "1");
+        terminal.expect(0, "init", at("old"), "--level", "7");
 
         ClusterFolder folder = new ClusterFolder(temporary.resolve("new"));
         assertThat(folder.config().versions()).isEqualTo(Versions.newest());
         assertThat(folder.config().clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, false);
         assertThat(new ClusterFolder(temporary.resolve("old")).config().versions())
-                .isEqualTo(Versions.FIRST);
+                .isEqualTo(new Versions(7, 0));
+    }
+
+    @Test
+    void noClusterIsCreatedAtALevelThatIsNotServed() {
+        makeCards();
+
+        assertThat(terminal.expect(2, "init", at("new"), "--level", "6")).contains("--level", "7");
+        assertThat(found(2, "new", "--level", "6")).contains("--level", "7");
+        assertThat(temporary.resolve("new")).doesNotExist();
     }
 
     /** The assembler appends this to the file that beta gets. */

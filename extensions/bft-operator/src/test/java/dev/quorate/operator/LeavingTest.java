@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
@@ -130,26 +128,6 @@ class LeavingTest {
             cluster.startAll();
             assertThat(cluster.config().f()).isOne();
             assertGrantedTo("delta", cluster);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"PBFT, true, delta", "MINBFT, true, delta", "PBFT, false, nameless"})
-    void aTimerOfLevel5KeepsItsNameOnlyAfterTheRaiseAlsoAtAReplicaThatWasAway(
-            Protocol protocol, boolean isRaised, String name) {
-        try (TestCluster cluster =
-                parties(protocol).versions(new Versions(5, 0)).open()) {
-            deeds(cluster, 3).claim("mill");
-            cluster.kill(2);
-            if (isRaised) {
-                cluster.change(ClusterChange::raiseLevel);
-            }
-            cluster.change(change -> change.removeClient(new ClientId(3)));
-            cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 4));
-            cluster.start(2);
-            cluster.awaitCaughtUp();
-
-            assertGrantedTo(name, cluster);
         }
     }
 

@@ -8,11 +8,11 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.cli.Program;
+import dev.quorate.testing.OldLevels;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -180,9 +180,38 @@ class RecoveryBordersTest {
 
     @ParameterizedTest
     @CsvSource({"MINBFT, 3", "MINBFT, 1", "PBFT, 1"})
-    void viewsChangeAndReplicasRestartAfterSeveralRecoveries(Protocol protocol, int level) throws Exception {
-        try (TestCluster cluster =
-                cluster(protocol).versions(new Versions(level, 0)).open()) {
+    void aClusterAtAnOldLevelRecoversSeveralTimesAndIsRaisedAfterAViewChange(Protocol protocol, int level)
+            throws Exception {
+        try (TestCluster cluster = OldLevels.open(cluster(protocol), level)) {
+            for (int i = 0; i < 3; i++) {
+                for (int position = 0; position < 6; position++) {
+                    // A new session has its request for the time ordered.
+                    OldLevels.requireAdvice(level, Notebook.call(cluster.connect(0), "refused"));
+                }
+                cluster.killAll();
+                recover();
+                cluster.startAll();
+            }
+            cluster.awaitCaughtUp();
+            cluster.killAll();
+            cluster.startAll();
+            cluster.kill(cluster.primary());
+            OldLevels.raiseIfAwaited(cluster);
+            call(cluster, "a");
+            load(cluster, 50);
+            cluster.startAll();
+            cluster.killAll();
+            cluster.startAll();
+            cluster.kill(cluster.primary());
+
+            assertThat(call(cluster, "b")).isEqualTo("a b");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Protocol.class)
+    void viewsChangeAndReplicasRestartAfterSeveralRecoveries(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster(protocol).open()) {
             load(cluster, 70);
             for (int i = 0; i < 3; i++) {
                 cluster.killAll();

@@ -10,7 +10,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.operator.change.ChangeFile;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a decision does to open sessions and keys, and what an administrator is told and signs. */
 class RecoveryTermsTest {
@@ -49,15 +49,14 @@ class RecoveryTermsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, 4", "MINBFT, 4", "PBFT, 1", "MINBFT, 3"})
+    @EnumSource(Protocol.class)
     @Tag("long")
-    void aSessionGoesOnAfterItsCallsWereGivenUp(Protocol protocol, int level) throws Exception {
-        try (TestCluster cluster =
-                cluster().protocol(protocol).versions(new Versions(level, 0)).open()) {
+    void aSessionGoesOnAfterItsCallsWereGivenUp(Protocol protocol) throws Exception {
+        try (TestCluster cluster = cluster().protocol(protocol).open()) {
             callThriceAndKill(cluster);
 
-            assertThat(Notebook.run(0, "recover", folder(), backup(), "--up-to", 1, "--accept-changes", "2-3"))
-                    .contains("a call of b by client 0 at position 2", "at 2-3 are recorded only in " + backup());
+            assertThat(Notebook.run(0, "recover", folder(), backup(), "--up-to", 2, "--accept-changes", "3-4"))
+                    .contains("a call of b by client 0 at position 3", "at 3-4 are recorded only in " + backup());
             cluster.startAll();
 
             assertThat(Notebook.call(cluster.client(0), "d").get()).isEqualTo("a d");
@@ -188,23 +187,21 @@ class RecoveryTermsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"3", "4"})
+    @Test
     @Tag("long")
-    void aRepetitionThatIsGivenUpGetsTheOutcomeOfItsKey(int level) throws Exception {
-        try (TestCluster cluster =
-                cluster().versions(new Versions(level, 0)).manualStart().open()) {
+    void aRepetitionThatIsGivenUpGetsTheOutcomeOfItsKey() throws Exception {
+        try (TestCluster cluster = cluster().manualStart().open()) {
             for (int number = 0; number < cluster.config().n(); number++) {
                 cluster.start(number, new Notebook(number));
             }
             BftClient once = new CallKey("order").on(cluster.client(0));
             var first = Notebook.call(once, "draw");
-            awaitExecuted(cluster, 1);
+            awaitExecuted(cluster, 2); // The first request was for the time.
             var repetition = Notebook.call(once, "draw");
-            awaitExecuted(cluster, 2);
+            awaitExecuted(cluster, 3);
             cluster.killAll();
             Notebook.run(0, "backup", folder(), backup(), "--stores");
-            Notebook.run(0, "recover", folder(), backup(), "--up-to", 1, "--accept-changes", "1-2");
+            Notebook.run(0, "recover", folder(), backup(), "--up-to", 2, "--accept-changes", "2-3");
             cluster.startAll(() -> new Notebook(0));
 
             assertThat(first.get()).isEqualTo("drawn0");

@@ -17,6 +17,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.OldLevels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,9 +70,9 @@ class TimerBordersTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void aTimerOfLevelFourWaitsThroughAPauseAndAnOrderlyStop(Protocol protocol) throws Exception {
-        try (TestCluster cluster = TestCluster.of(EggTimers::new)
+        try (TestCluster cluster = TestCluster.of(() -> OldLevels.writingAt(4, 0, new EggTimers()))
                 .protocol(protocol)
-                .versions(new Versions(4, 0))
+                .versions(new Versions(Versions.oldestLevel(), 0))
                 .open()) {
             Notebook.call(cluster.client(0), "first").get();
             cluster.change(ClusterChange::raiseLevel);

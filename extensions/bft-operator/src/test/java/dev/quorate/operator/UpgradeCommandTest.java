@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.OldLevels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UpgradeCommandTest {
     private final Terminal terminal = new Terminal();
@@ -25,21 +29,38 @@ class UpgradeCommandTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"PBFT, 1", "MINBFT, 1", "PBFT, 5", "MINBFT, 5"})
+    @Tag("long")
+    void anOldLevelIsRaisedStraightTo7(Protocol protocol, int level) {
+        try (TestCluster cluster =
+                OldLevels.open(TestCluster.of(Newer::new).protocol(protocol).clients(1), level)) {
+            String dir = cluster.folder().path().toString();
+            cluster.awaitCaughtUp();
+            assertThat(terminal.expect(0, "status", dir))
+                    .contains("calls are refused at level " + level, "upgrade level " + dir + " 7");
+            for (int other : new int[] {level + 1, 8}) {
+                assertThat(terminal.expect(2, "upgrade", "level", dir, "" + other))
+                        .contains("can only be raised to 7");
+            }
+            assertThat(terminal.expect(2, "upgrade", "service", dir, "1")).contains("raise the level first");
+
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "7")).contains("the level is 7 instead of " + level);
+
+            assertThat(cluster.client(0).invoke(new byte[0]).join()).isEmpty();
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "7")).contains("at level 7 already");
+            assertThat(terminal.expect(0, "status", dir)).doesNotContain("refused");
+        }
+    }
+
     @Test
     @Tag("long")
     void aVersionIsRaisedOnceAllCanRunIt() {
-        try (TestCluster cluster =
-                TestCluster.of(Nothing::new).versions(Versions.FIRST).clients(1).open()) {
+        try (TestCluster cluster = TestCluster.of(Nothing::new)
+                .versions(new Versions(7, 0))
+                .clients(1)
+                .open()) {
             String dir = cluster.folder().path().toString();
-            assertThat(terminal.expect(2, "upgrade", "service", dir, "1")).contains("raise the level first");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "3")).contains("can only be raised to 2");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "2")).contains("the level is 2 instead of 1");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "2")).contains("at level 2 already");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "3")).contains("the level is 3 instead of 2");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "4")).contains("the level is 4 instead of 3");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "5")).contains("the level is 5 instead of 4");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "6")).contains("the level is 6 instead of 5");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "7")).contains("the level is 7 instead of 6");
             assertThat(terminal.expect(0, "status", dir)).contains("a raise is due", "upgrade level " + dir + " 8");
             assertThat(terminal.expect(0, "upgrade", "level", dir, "8")).contains("the level is 8 instead of 7");
             assertThat(terminal.expect(0, "status", dir)).doesNotContain("raise");

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
@@ -24,6 +25,7 @@ import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.OldLevels;
 import dev.quorate.testing.Programs;
 import dev.quorate.testing.Python;
 import java.io.IOException;
@@ -52,6 +54,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -207,8 +210,12 @@ class CheckersAgreeTest {
     private final List<Path> files = new ArrayList<>();
     private final List<JsonNode> printed = new ArrayList<>();
 
-    private void open(Protocol protocol, int level) throws Exception {
-        cluster = TestCluster.of(CheckersAgreeTest::service)
+    private void open(Protocol protocol) {
+        open(protocol, Versions.newestLevel(), CheckersAgreeTest::service);
+    }
+
+    private void open(Protocol protocol, int level, Supplier<ReplicatedService> service) {
+        cluster = TestCluster.of(service)
                 .protocol(protocol)
                 .limit(Limit.MAX_RESULT_BYTES, 700_000)
                 .versions(new Versions(level, 1))
@@ -289,7 +296,7 @@ class CheckersAgreeTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void anAnswerIsAcceptedUnlessItContradictsItsReceipt(Protocol protocol) throws Exception {
-        open(protocol, Versions.newest().level());
+        open(protocol);
         String sold = sell(Shop.class, "ann", 90);
         expect("returned", sold);
         expect("returned", sell(Shop.class, "a\\u200d\\u00a0b", 90));
@@ -331,7 +338,7 @@ class CheckersAgreeTest {
 
     @Test
     void whatAnotherVersionMayExplainIsNeverVerified() throws Exception {
-        open(Protocol.PBFT, Versions.newest().level());
+        open(Protocol.PBFT);
         String sold = sell(Shop.class, "ann", 90);
         expectVerified(true, "returned", sold);
         expectVerified(
@@ -369,7 +376,7 @@ class CheckersAgreeTest {
 
     @Test
     void bothFindTheReceiptInTheSameFiles() throws Exception {
-        open(Protocol.PBFT, Versions.newest().level());
+        open(Protocol.PBFT);
         String answer = sell(Shop.class, "ann", 90).split("\r\n\r\n", 2)[1];
         String text = cluster.client(0).invokeWithReceipt(new byte[3]).get().toText();
         for (String quote : List.of("> ", "| ")) {
@@ -393,7 +400,7 @@ class CheckersAgreeTest {
     @Test
     void noEditThatChangesTheResultPassesAStrictCheck() throws Exception {
         Programs.find("jq", "jq");
-        open(Protocol.PBFT, Versions.newest().level());
+        open(Protocol.PBFT);
         String answer = post(Shop.class, "invoice", "{}").split("\r\n\r\n", 2)[1];
         String receipt = Json.read(answer).get("receipt").asText();
         Random random = new Random(1);
@@ -445,7 +452,7 @@ class CheckersAgreeTest {
     /** A checker accepts an answer only if it decodes the same value as the gateway. */
     @Test
     void allThreeReadEveryTypeAlike() throws Exception {
-        open(Protocol.PBFT, Versions.newest().level());
+        open(Protocol.PBFT);
         try (Loopback gateway = new Loopback(cluster.connect(0), Shop.class)) {
             for (int seed = 0; seed < 100; seed++) {
                 String answer = gateway.exchange("/Shop/sample/receipt", Loopback.TOKEN, "{'seed':" + seed + "}");
@@ -458,7 +465,7 @@ class CheckersAgreeTest {
     @ParameterizedTest
     @CsvSource({"4, unknown, too-large", "5, refused, refused"})
     void anExceptionThatIsTooLargeIsNoSuccess(int level, String atGateway, String inReceipt) throws Exception {
-        open(Protocol.PBFT, level);
+        open(Protocol.PBFT, Versions.oldestLevel(), () -> OldLevels.writingAt(level, 0, service()));
 
         String answer = sell(Shop.class, "x".repeat(700_000), 500);
         assertThat(answer).contains("\"outcome\":\"" + atGateway + "\"");
@@ -468,7 +475,7 @@ class CheckersAgreeTest {
 
     @Test
     void aReadWithAReceiptLeavesItsKeyUnused() throws Exception {
-        open(Protocol.PBFT, Versions.newest().level());
+        open(Protocol.PBFT);
         List<Receipt> receipts = new CopyOnWriteArrayList<>();
         Shop shop =
                 ObjectClient.of(Shop.class, Receipt.collecting(new CallKey("k").on(cluster.client(0)), receipts::add));
@@ -482,7 +489,7 @@ class CheckersAgreeTest {
     @ParameterizedTest
     @EnumSource(Protocol.class)
     void aDecisionWithdrawsTheReceiptOfAnUndoneCall(Protocol protocol) throws Exception {
-        open(protocol, Versions.newest().level());
+        open(protocol);
         Receipt kept = keyedSale("a");
         Receipt undone = keyedSale("b");
         long at = undone.check(cluster.config()).position().value();

@@ -14,12 +14,9 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SupportedVersions;
-import dev.quorate.core.UsigConfig;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
-import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
-import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,38 +27,34 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A changeable setting of a USIG stops replicas of the releases before level 3. */
+/** A raise of the level would stop replicas of the previous release. */
 class VersionPreflightTest {
     @TempDir
     private Path temporary;
 
     @Test
-    void aSettingOfTheUsigsIsRefusedBesideAnEarlierRelease() throws IOException {
+    void onlyARaiseIsRefusedBesideThePreviousRelease() throws IOException {
         ClusterFolder folder = ClusterFolder.create(
                 temporary.resolve("cluster"),
                 new ClusterFolder.Choices(Protocol.MINBFT, Limits.defaults(), false, "ed25519", Map.of()),
                 List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"),
                 1,
-                Versions.FIRST);
-        ClusterConfig made = folder.config();
-        List<UsigIdentity> usigs = made.usig().orElseThrow().identities().stream()
-                .map(usig -> new UsigIdentity("pretend", 0, usig.key(), Bytes.EMPTY))
-                .toList();
-        ClusterConfig inForce = made.withVersions(Versions.FIRST).withUsigs(new UsigConfig("pretend", Map.of(), usigs));
+                new Versions(7, 0));
+        ClusterConfig inForce = folder.config();
         Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
-        inForce.replicas().forEach(replica -> answers.put(replica.id(), ofTheFirstRelease(replica.id())));
+        inForce.replicas().forEach(replica -> answers.put(replica.id(), ofThePreviousRelease(replica.id())));
         ClusterChange change = ClusterChange.of(inForce).limit(Limit.MAX_BATCH_REQUESTS, 7);
         PendingChange pending = new PendingChange(folder, inForce, answers, change, List.of(), Set.of(), null);
 
         assertThatCode(() -> VersionPreflight.await(null, pending, change.next(), false))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> VersionPreflight.await(
-                        null, pending, change.usigSetting("burst", "9").next(), false))
+                        null, pending, change.raiseLevel().next(), false))
                 .isInstanceOf(CliException.class)
-                .hasMessageContainingAll("replica 2 runs up to level 1", "new code first");
+                .hasMessageContainingAll("replica 2 runs up to level 7", "new code first");
     }
 
-    private static ReplicaStatus ofTheFirstRelease(ReplicaId id) {
+    private static ReplicaStatus ofThePreviousRelease(ReplicaId id) {
         return new ReplicaStatus(
                 id,
                 View.ZERO,
@@ -80,7 +73,7 @@ class VersionPreflightTest {
                 false,
                 Optional.empty(),
                 0,
-                SupportedVersions.FIRST,
+                new SupportedVersions(1, 7, 0, 0),
                 ReplicaHealth.READY,
                 List.of(),
                 Optional.empty(),

@@ -35,6 +35,7 @@ import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.testing.ClusterKeys;
+import dev.quorate.testing.OldLevels;
 import dev.quorate.testing.Programs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -303,11 +304,11 @@ class CheckJournalTest {
     @Tag("long")
     void anEntryOfTwoMibPassesInASmallHeap(int level, int lineMib) throws Exception {
         Path file = dir.resolve("large");
-        try (TestCluster cluster = TestCluster.of(Depot::service)
-                .versions(new Versions(level, 0))
+        try (TestCluster cluster = TestCluster.of(() -> OldLevels.writingAt(level, 1, Depot.service()))
+                .versions(new Versions(Versions.oldestLevel(), 0))
                 .limit(Limit.MAX_OPERATION_BYTES, 2_200_000)
                 .open()) {
-            Depot depot = ObjectClient.of(Depot.class, cluster.client(0));
+            Depot depot = ObjectClient.of(Depot.class, cluster.client(1));
             Depot.Place place = new Depot.Place(Depot.Hall.EAST, 1);
             depot.store(place, new Depot.Crate("tin", 1));
             assertThatThrownBy(() -> depot.store(place, new Depot.Crate("é".repeat(1 << 20), 1)))
