@@ -19,22 +19,18 @@ class OwnCommandsTest {
     }
 
     @Test
-    void aProgramKeepsItsOwnCommandWhoseNameQuorateHasTakenSince() {
-        assertThat(OperatorCommand.execute("depot", Depot::service, List.of(new Own()), "check-proof"))
-                .isEqualTo(42);
-        assertThat(OperatorCommand.addTo(new CommandLine(new InspectingTest.Top()))
-                        .addSubcommand(new Own())
+    void aProgramKeepsTheCommandThatItAlreadyHas() {
+        assertThat(OperatorCommand.addTo(new CommandLine(new InspectingTest.Top()).addSubcommand(new Own()))
                         .execute("check-proof"))
                 .isEqualTo(42);
     }
 
     @Test
-    void anyOtherNameThatIsTakenIsAnError() {
+    void aNameThatIsTakenIsAnError() {
         List<?> status = List.of(new CommandLine(new Own()).setCommandName("status"));
         assertThatThrownBy(() -> OperatorCommand.execute("depot", Depot::service, status, "status"))
                 .hasMessageContaining("'status' already exists");
-        assertThatThrownBy(() ->
-                        OperatorCommand.execute("depot", Depot::service, List.of(new Own(), new Own()), "check-proof"))
+        assertThatThrownBy(() -> OperatorCommand.execute("depot", Depot::service, List.of(new Own()), "check-proof"))
                 .hasMessageContaining("'check-proof' already exists");
     }
 

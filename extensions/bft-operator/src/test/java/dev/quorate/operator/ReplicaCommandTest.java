@@ -102,14 +102,10 @@ class ReplicaCommandTest {
     }
 
     @Test
-    void aProgramKeepsItsOwnCommandWheneverItAddsThat() {
+    void aProgramKeepsItsOwnCommand() {
         assertThat(OperatorCommand.execute("shop", Nothing::new, List.of(new Own()), "replica"))
                 .isEqualTo(42);
         assertThat(OperatorCommand.addTo(empty().addSubcommand(new Own()), Nothing::new)
-                        .execute("replica"))
-                .isEqualTo(42);
-        assertThat(OperatorCommand.addTo(empty(), Nothing::new)
-                        .addSubcommand(new Own())
                         .execute("replica"))
                 .isEqualTo(42);
     }
