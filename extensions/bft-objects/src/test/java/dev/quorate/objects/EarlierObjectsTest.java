@@ -277,7 +277,7 @@ class EarlierObjectsTest {
         ClusterFolder restored = new ClusterFolder(directory.resolve("restored"));
         StoreBackup.write(old, List.of(0, 1, 2, 3), List.of(), new TreeMap<>(), backup, step -> {});
         Restore.of(List.of(backup), old, step -> {}).withKeysOf(old, restored.path(), service);
-        assertThat(restored.config().versions().level()).isEqualTo(Versions.oldestLevel());
+        assertThat(restored.config().versions().level()).isEqualTo(Versions.newestLevel());
         return restored;
     }
 

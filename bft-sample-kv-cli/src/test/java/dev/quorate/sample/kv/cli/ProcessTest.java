@@ -59,7 +59,7 @@ class ProcessTest {
         int replicas = ProtocolName.smallestCluster(protocol);
         String liar = "replica " + (replicas - 1);
         assertThat(demo.out())
-                .contains("It tolerates 1 faulty replica")
+                .contains(protocol == Protocol.PBFT ? "It tolerates 1 faulty replica" : "1 replica may crash")
                 .contains("replica 0 answers 100\n", liar + " answers 1000000")
                 .contains("The client accepts 100, and names the liar: " + liar + ".")
                 .contains(liar + " has stored 1000000")

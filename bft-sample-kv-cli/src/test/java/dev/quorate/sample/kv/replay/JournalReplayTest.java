@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.replay;
 
+import dev.quorate.testing.OldLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -201,25 +202,11 @@ class JournalReplayTest {
                         .hasMessageContaining(cause));
     }
 
-    /** Writes the journal as level 5 did, until the level is raised. */
-    private static final class UnchainedAtLevel7 extends ForwardingService {
-        UnchainedAtLevel7(ReplicatedService service) {
-            super(service);
-        }
-
-        @Override
-        public byte[] execute(Operation call) throws Exception {
-            return super.execute(
-                    call.rules().level() == 7
-                            ? call.withRules(new CallRules(5, call.rules().limits()))
-                            : call);
-        }
-    }
 
     @Test
     @Tag("long")
     void entriesFromBeforeLevel6AndOfAnotherClusterAreRefused() throws Exception {
-        try (TestCluster cluster = TestCluster.of(() -> new UnchainedAtLevel7(Bank.service(false)))
+        try (TestCluster cluster = TestCluster.of(() -> OldLevels.writingAt(5, 0, Bank.service(false)))
                 .replicas(1)
                 .versions(new Versions(7, 0))
                 .open()) {
