@@ -8,16 +8,15 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Decision;
 import dev.quorate.core.Recovery;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.OldLevels;
+import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +81,7 @@ class AlteredRecoveriesTest {
     private Path backUpStores() throws IOException {
         cluster.killAll();
         Path file = directory.resolve("stores");
-        StoreBackup.write(cluster.folder(), List.of(0, 1, 2, 3), List.of(), new TreeMap<>(), file, step -> {});
+        StoreBackups.write(cluster.folder(), List.of(0, 1, 2, 3), file);
         return file;
     }
 

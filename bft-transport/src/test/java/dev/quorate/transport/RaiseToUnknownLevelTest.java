@@ -13,10 +13,10 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Recovery;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.Versions;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ class RaiseToUnknownLevelTest {
             Path stores = directory.resolve("stores");
             List<Integer> all = IntStream.range(0, inForce.n()).boxed().toList();
             all.forEach(number -> cluster.replica(number).close()); // A halted one may still hold its store.
-            StoreBackup.write(cluster.folder(), all, List.of(), new TreeMap<>(), stores, step -> {});
+            StoreBackups.write(cluster.folder(), all, stores);
             assertThatThrownBy(() -> recover(cluster, stores, List.of())).hasMessageContaining(cause.getMessage());
             long position = Long.parseLong(cause.getMessage().replaceAll(".*--refuse 0@", ""));
             recover(cluster, stores, List.of(new Decision.Refusal(new ClientId(0), position, position)));

@@ -63,20 +63,6 @@ public final class StoreBackup {
         this.progress = progress;
     }
 
-    /** Writes the newest state into a file. Otherwise as the other method. */
-    public static Outcome write(
-            ClusterFolder folder,
-            Collection<Integer> replicas,
-            List<Path> others,
-            SortedMap<String, Bytes> serviceFiles,
-            Path target,
-            Consumer<String> progress)
-            throws IOException {
-        try (BackupFile file = new BackupFile(target)) {
-            return write(folder, replicas, others, serviceFiles, Optional.empty(), file, progress);
-        }
-    }
-
     /**
      * Reads the stores of these replicas, and writes the backup. Changes nothing in the folder.
      *

@@ -66,8 +66,15 @@ class RunningBackupTest {
         replicas = new PlayedReplicas(other);
     }
 
+    private Backup take(Path target, Map<String, Bytes> files, BackupListener listener)
+            throws IOException, InterruptedException {
+        try (BackupFile file = new BackupFile(target)) {
+            return RunningBackup.take(replicas, file, files, listener);
+        }
+    }
+
     private Backup take() throws IOException, InterruptedException {
-        return RunningBackup.take(replicas, temp.resolve("backup"), SignedState.FILES, new BackupListener() {
+        return take(temp.resolve("backup"), SignedState.FILES, new BackupListener() {
             @Override
             public void onProgress(long bytes, long expectedBytes) {
                 writtenBytes = bytes;
@@ -345,9 +352,7 @@ class RunningBackupTest {
             }
         };
 
-        assertThat(RunningBackup.take(replicas, temp.resolve("backup"), Map.of(), patient)
-                        .position())
-                .isEqualTo(state.at());
+        assertThat(take(temp.resolve("backup"), Map.of(), patient).position()).isEqualTo(state.at());
         assertThat(retries).as("its pauses grow").hasSizeBetween(10, 80);
     }
 
@@ -403,8 +408,7 @@ class RunningBackupTest {
             }
         };
 
-        assertThatThrownBy(() -> RunningBackup.take(replicas, file, Map.of(), another))
-                .hasMessageContaining("already exists");
+        assertThatThrownBy(() -> take(file, Map.of(), another)).hasMessageContaining("already exists");
 
         assertThat(file).hasContent("precious");
     }

@@ -38,7 +38,6 @@ import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.situation.Situation;
-import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
 import java.time.Duration;
@@ -240,16 +239,6 @@ public final class Scenario {
     /** Gives a replica an unused USIG, for a switch from PBFT to MinBFT. */
     public UsigIdentity unusedUsig(int replica) {
         return world.usigs().unused(new ReplicaId(replica));
-    }
-
-    /** Returns a sealer that uses a replica's previous USIG. */
-    public Sealer withFormerUsig(int replica) {
-        List<Usig> former = world.usigs().formerOf(new ReplicaId(replica));
-        return Adversary.sealer(
-                world.members().config(),
-                replica,
-                world.members().replicas().get(replica),
-                former.get(former.size() - 1));
     }
 
     /** Before a replica starts: its USIG has so many UIs left, and gains as many in a second. */

@@ -15,12 +15,12 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.backup.BackupSet;
 import dev.quorate.core.backup.Seeding;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.backup.Trust;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.SimService;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.scenario.Scenario;
+import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class Disaster {
 
     Path backUp(int number, List<Path> others) throws IOException {
         Path file = directory.resolve("backup-" + files++);
-        StoreBackup.write(party(number), List.of(number), others, new TreeMap<>(), file, step -> {});
+        StoreBackups.write(party(number), List.of(number), others, file);
         return file;
     }
 

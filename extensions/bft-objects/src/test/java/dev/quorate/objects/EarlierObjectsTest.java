@@ -9,7 +9,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Restore;
 import dev.quorate.core.Versions;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.core.storage.StoppedStore;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.junit.TestCluster;
@@ -25,6 +24,7 @@ import dev.quorate.objects.tools.WorkItem;
 import dev.quorate.objects.tools.WorkQueue;
 import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.OldLevels;
+import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -275,7 +275,7 @@ class EarlierObjectsTest {
     private ClusterFolder restore(ClusterFolder old, ReplicatedService service) throws IOException {
         Path backup = directory.resolve("stores.backup");
         ClusterFolder restored = new ClusterFolder(directory.resolve("restored"));
-        StoreBackup.write(old, List.of(0, 1, 2, 3), List.of(), new TreeMap<>(), backup, step -> {});
+        StoreBackups.write(old, List.of(0, 1, 2, 3), backup);
         Restore.of(List.of(backup), old, step -> {}).withKeysOf(old, restored.path(), service);
         assertThat(restored.config().versions().level()).isEqualTo(Versions.newestLevel());
         return restored;

@@ -155,7 +155,8 @@ class ClusterSamplesTest {
 
         Path restored = directory.resolve("restored");
         run("restore", restored, directory.resolve("stores.backup"), "--from", directory);
-        assertThat(new ClusterFolder(restored).config().versions().level()).isEqualTo(Versions.newestLevel());
+        assertThat(new ClusterFolder(restored).config().versions().level())
+                .isEqualTo(level7().contains(sample) ? 7 : Versions.newestLevel());
         try (TestCluster cluster = open(restored)) {
             assertThat(fireAll(cluster)).contains("log soon for 1", "state aa for 1", "log aa for 1");
         }

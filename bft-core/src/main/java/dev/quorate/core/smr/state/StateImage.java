@@ -75,14 +75,9 @@ public final class StateImage {
         return map;
     }
 
-    /** What stands for all but the map in the state's root. */
-    public Digest topDigest() {
-        return Digest.sha256(Manifest.top(manifest));
-    }
-
     /** The root digest of this state at one sequence number, as sent in CHECKPOINTs. */
     public Digest root(SequenceNumber at) {
-        return Manifest.root(at, topDigest(), map);
+        return Manifest.root(at, Digest.sha256(Manifest.top(manifest)), map);
     }
 
     public Bytes manifest() {

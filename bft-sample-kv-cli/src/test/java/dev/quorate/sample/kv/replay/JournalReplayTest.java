@@ -1,23 +1,19 @@
 package dev.quorate.sample.kv.replay;
 
-import dev.quorate.testing.OldLevels;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Operation;
-import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
-import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.JournalReplay;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,7 +197,6 @@ class JournalReplayTest {
                                 () -> replayAll(backup, directory.resolve(name), Bank.service(false)))
                         .hasMessageContaining(cause));
     }
-
 
     @Test
     @Tag("long")

@@ -10,7 +10,6 @@ import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Recovery;
 import dev.quorate.core.Restore;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.Agreed;
@@ -22,6 +21,7 @@ import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,7 +110,7 @@ class RecoveredBoxOfficeTest {
 
     private List<Path> backUp(ClusterFolder folder) throws IOException {
         Path backup = directory.resolve("backup");
-        StoreBackup.write(folder, List.of(0, 1, 2), List.of(), new TreeMap<>(), backup, step -> {});
+        StoreBackups.write(folder, List.of(0, 1, 2), backup);
         return List.of(backup);
     }
 

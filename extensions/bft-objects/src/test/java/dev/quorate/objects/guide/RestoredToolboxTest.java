@@ -9,14 +9,13 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Restore;
-import dev.quorate.core.backup.StoreBackup;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
+import dev.quorate.testing.StoreBackups;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +43,7 @@ class RestoredToolboxTest {
             }
             cluster.killAll();
         }
-        StoreBackup.write(old, List.of(1, 2), List.of(), new TreeMap<>(), backup, step -> {});
+        StoreBackups.write(old, List.of(1, 2), backup);
 
         Restore restore = Restore.of(List.of(backup), old, step -> {});
         Restore.Outcome outcome = restore.withKeysOf(old, restored, Toolbox.service(RULES));
