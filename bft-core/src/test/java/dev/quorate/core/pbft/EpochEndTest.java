@@ -38,7 +38,6 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,20 +112,6 @@ class EpochEndTest {
                 .broadcasts(prepare(1, 0, 1, batch))
                 .nothingElse();
         Steps.predicting(0).on(change(1)).persists(prePrepare(0, 1, batch)).broadcasts(prePrepare(0, 1, batch));
-    }
-
-    private static Steps commitAtPrimary(Steps primary, long at, Batch batch) {
-        primary.on(prepare(1, 0, at, batch)).on(prepare(2, 0, at, batch)).whatever();
-        return primary.on(commit(1, 0, at, batch)).on(commit(2, 0, at, batch));
-    }
-
-    private static List<Batch> proposals(Steps primary) {
-        return primary.effects().stream()
-                .flatMap(effect -> effect instanceof Effect.Broadcast broadcast
-                                && broadcast.message().message() instanceof PrePrepare proposal
-                        ? proposal.batch().stream()
-                        : Stream.empty())
-                .toList();
     }
 
     @Test

@@ -50,12 +50,6 @@ class ProposerTest {
                 .toList();
     }
 
-    private void orderNothingUpTo(long first, long last) {
-        for (long at = first; at <= last; at++) {
-            primary.commits(at, batch()).whatever().executed(at).whatever();
-        }
-    }
-
     private static ReqCheckpoint stopsAt(long at) {
         return new ReqCheckpoint(new ReplicaId(2), seq(at));
     }

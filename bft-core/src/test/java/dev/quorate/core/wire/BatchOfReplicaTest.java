@@ -173,8 +173,6 @@ class BatchOfReplicaTest {
 
     @Test
     void theMarkerIsABatch() {
-        Bytes marker = seal(new BatchBody(replica(0), new SequenceNumber(9), Batch.MARKER))
-                .frame();
         MessageValidator validator = WireFixture.validator(CONFIG);
         for (Batch batch : List.of(Batch.MARKER, Batches.nullBatch())) {
             BatchBody body = new BatchBody(replica(0), new SequenceNumber(9), batch);

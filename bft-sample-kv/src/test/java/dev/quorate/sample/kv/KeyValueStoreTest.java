@@ -2,6 +2,7 @@ package dev.quorate.sample.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
@@ -87,8 +88,10 @@ class KeyValueStoreTest {
         BftClient local = new BftClient() {
             @Override
             public CompletableFuture<byte[]> invoke(byte[] operation) {
-                return CompletableFuture.completedFuture(store.execute(Operation.of(
-                        new ClientId(0), new SequenceNumber(1), Bytes.wrap(operation), CallRules.newest())));
+                return CompletableFuture.completedFuture(resultOf(
+                        store,
+                        Operation.of(
+                                new ClientId(0), new SequenceNumber(1), Bytes.wrap(operation), CallRules.newest())));
             }
 
             @Override
@@ -389,11 +392,13 @@ class KeyValueStoreTest {
     }
 
     private void executeAt(long at, KvOperation operation) {
-        store.execute(Operation.of(
-                new ClientId(0),
-                new SequenceNumber(at),
-                Bytes.copyOf(OperationFormat.encode(operation)),
-                CallRules.newest()));
+        resultOf(
+                store,
+                Operation.of(
+                        new ClientId(0),
+                        new SequenceNumber(at),
+                        Bytes.copyOf(OperationFormat.encode(operation)),
+                        CallRules.newest()));
     }
 
     private void assertRead(Bytes key, Optional<Bytes> value, long stamp) throws FormatException {
@@ -422,7 +427,11 @@ class KeyValueStoreTest {
     }
 
     private static KvResult execute(KeyValueStore store, KvOperation operation) throws FormatException {
-        return ResultFormat.decode(Bytes.wrap(store.execute(operation(OperationFormat.encode(operation)))));
+        return ResultFormat.decode(Bytes.wrap(resultOf(store, operation(OperationFormat.encode(operation)))));
+    }
+
+    private static byte[] resultOf(KeyValueStore store, Operation operation) {
+        return assertDoesNotThrow(() -> store.execute(operation));
     }
 
     private static byte[] snapshot(KeyValueStore store) throws IOException {

@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandLineTest {
     @TempDir
@@ -27,18 +25,17 @@ class CommandLineTest {
                 new PrintWriter(err, true),
                 "init",
                 directory.resolve("usig").toString(),
-                "--epoch",
+                "--generation",
                 "@" + file);
 
         assertThat(err.toString()).contains("'@" + file + "' is not a long");
         assertThat(exitCode).isEqualTo(2);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--generation", "--epoch"})
-    void bothNamesSetTheGeneration(String option) {
-        assertThat(generationAfter("init", option, "3")).isEqualTo(3);
-        assertThat(generationAfter("renew", option, "5")).isEqualTo(5);
+    @Test
+    void anOptionSetsTheGeneration() {
+        assertThat(generationAfter("init", "3")).isEqualTo(3);
+        assertThat(generationAfter("renew", "5")).isEqualTo(5);
     }
 
     @Test
@@ -50,10 +47,10 @@ class CommandLineTest {
         assertThat(out.toString()).matches("usig-isolated \\S+\\R");
     }
 
-    private long generationAfter(String command, String option, String value) {
+    private long generationAfter(String command, String value) {
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out, true);
-        assertThat(Main.run(writer, writer, command, directory.resolve("usig").toString(), option, value))
+        assertThat(Main.run(writer, writer, command, directory.resolve("usig").toString(), "--generation", value))
                 .as("%s", out)
                 .isZero();
         return UsigIdentity.decode(Bytes.fromHex(out.toString().strip())).epoch();

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 /** What a watcher gets if its permission changes with a timer or within a batch, or if other clients watch, too. */
 class HiddenInputsOfRulesTest {
     private static final KeyRange NOTES = KeyRange.withPrefix(text("n"));
-    private static final ClientId READER = new ClientId(1);
 
     private static Bytes text(String text) {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));

@@ -3,6 +3,7 @@ package dev.quorate.operator;
 import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
@@ -80,6 +81,7 @@ class AdmissionTest {
                 .manualStart()
                 .open()) {
             cluster.start(0);
+            cluster.change(change -> change.mayBackUp(new ClientId(0), true));
             String dir = cluster.folder().path().toString();
             String user = temporary.resolve("user").toString();
             String admin = temporary.resolve("admin").toString();

@@ -17,7 +17,7 @@ public final class StoreBackups {
         write(folder, replicas, List.of(), target);
     }
 
-    /** @param others backups of other stores */
+    /** Also uses the backups of other stores. */
     public static void write(ClusterFolder folder, List<Integer> replicas, List<Path> others, Path target)
             throws IOException {
         try (BackupFile file = new BackupFile(target)) {
