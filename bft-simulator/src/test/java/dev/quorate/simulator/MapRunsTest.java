@@ -115,7 +115,8 @@ final class MapRunsTest {
     @EnumSource
     @Tag("long")
     void aDamagedMapIsRepairedAlikeEachTime(Protocol protocol) {
-        Simulation simulation = Simulation.ofRegisters().onMap().protocol(protocol);
+        Simulation simulation =
+                Simulation.ofRegisters().onMap().with(Feature.MAP_DAMAGE).protocol(protocol);
         LongStream damaging = seeds(
                 simulation,
                 plan -> plan.faults().stream()

@@ -288,8 +288,16 @@ class RecoveryBordersTest {
             load(cluster, 20);
             cluster.killAll();
             recover();
-            Notebook.run(0, "restore", directory.resolve("r"), directory.resolve("0.backup"), "--from", folder());
+            Notebook.run(
+                    0,
+                    "restore",
+                    directory.resolve("r"),
+                    directory.resolve("0.backup"),
+                    "--from",
+                    folder(),
+                    "--no-strict");
             cluster.startAll();
+
             assertThat(call(cluster, "")).isEqualTo(flawOfMost == 0 ? "migrated a b" : "a b");
         }
     }

@@ -15,6 +15,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.OldLevels;
@@ -59,7 +60,7 @@ class TimerBordersTest {
             assertThat(cluster.client(0)
                             .invokeWithReceipt(new byte[0])
                             .get()
-                            .check(first)
+                            .check(ClusterHistory.of(first).reportingTo(doubt -> {}))
                             .value()
                             .toArray())
                     .asString(UTF_8)

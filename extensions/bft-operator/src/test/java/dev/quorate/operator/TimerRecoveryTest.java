@@ -6,6 +6,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.OneLineErrors;
@@ -87,7 +88,7 @@ class TimerRecoveryTest {
             assertThat(cluster.client(0)
                             .invokeWithReceipt(new byte[0])
                             .get()
-                            .check(first)
+                            .check(ClusterHistory.of(first).reportingTo(doubt -> {}))
                             .value())
                     .isEqualTo(Bytes.EMPTY);
             cluster.advance(Duration.ofMinutes(16));

@@ -24,7 +24,6 @@ class CompleteWrappersTest {
             " Trust.withUsig(Of)?",
             " WatchRule.onlyFor",
             " Codec.(encode|decode|readBack)",
-            " TraceRecorder.record",
             // These defaults pass the call on.
             " Wrapper.(isConstant|write|shape|sample)",
             // Each subclass decides on receipts, and is checked itself.

@@ -66,6 +66,7 @@ class SharedFixtureTest {
                                 "Auditor",
                                 "CheckersAgreeTest",
                                 "ProofCheckersAgreeTest",
+                                "ClusterSamplesTest",
                                 "CostCommandTest",
                                 "Edit",
                                 "GuideTerminal",

@@ -12,11 +12,11 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.wrapper.ForwardingService;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -42,7 +42,7 @@ public final class OldLevels {
         ClusterConfig config = cluster.config();
         Versions versions = new Versions(level, config.versions().service());
         try {
-            Files.writeString(
+            DurableWrite.FOLDER_FILE.replace(
                     cluster.folder().configFile(), config.withVersions(versions).toYaml());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -55,7 +55,7 @@ class OvertakenExportTest {
             assertThat(warnings.get(0)).contains("before 1 stay unsigned");
 
             assertThat(new CommandLine(new CheckJournalCommand())
-                            .execute(cluster.folder().path().toString(), path.toString()))
+                            .execute(cluster.folder().path().toString(), path.toString(), "--no-strict"))
                     .isEqualTo(3);
         }
     }
