@@ -66,16 +66,11 @@ class SpringBootGuideTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pbft, 3", "minbft, 2"})
+    @CsvSource({"pbft, 3", "minbft --usig ed25519, 2"})
     void itAnswersShowsItsHealthAndRestarts(String protocol, int quorum) throws Exception {
-        Programs.run(visits(
-                "quorate",
-                "init",
-                "data",
-                "--protocol",
-                protocol,
-                "--base-port",
-                "" + GuideReader.firstOfConsecutivePorts(4)));
+        String init =
+                "quorate init data --protocol " + protocol + " --base-port " + GuideReader.firstOfConsecutivePorts(4);
+        Programs.run(visits(init.split(" ", -1)));
         GuideReader.makeClientsPatient(dir.resolve("data/cluster.yaml"));
         start(0);
         await("/readiness", "503 .*unavailable.*(no-quorum|stopped).*");
