@@ -80,7 +80,7 @@ class ConfigurationSizeTest {
                 Map.of(Card.Role.REPLICA, newKey()),
                 Optional.of(new Address("localhost", 1)),
                 Optional.empty()));
-        for (ClientInfo client : CLIENTS.subList(0, 2400)) {
+        for (ClientInfo client : CLIENTS.subList(0, 2700)) {
             cards.add(new Card(
                     "x".repeat(36) + client.id().value(),
                     Map.of(Card.Role.CLIENT, client.key()),
@@ -88,7 +88,8 @@ class ConfigurationSizeTest {
                     Optional.empty()));
         }
 
-        assertThatThrownBy(() -> Founding.of(cards).write(directory)).hasMessageContaining("2400 clients");
+        assertThatThrownBy(() -> Founding.of(cards).allowNoFaultTolerance().write(directory))
+                .hasMessageContaining("2700 clients");
         assertThat(directory).isEmptyDirectory();
     }
 }

@@ -243,7 +243,7 @@ final class OutcomeFaults {
                     new Edit(
                             "objects/hosting/HostedObjects",
                             "[[]]return Call.NO_RESULT",
-                            "if (timer.serviceVersion() > 0) target.timers(key).orElseThrow().fire(key, recorder);"),
+                            "if (timer.serviceVersion() > 0) callHandler(target.timers(key).orElseThrow(), key);"),
                     application(CHANGES, UPGRADES)),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
