@@ -24,7 +24,7 @@ final class Machine implements AutoCloseable {
      * @param before classes that replace those of this release
      */
     record Build(Optional<Path> before, boolean inCents) {
-        /** Plays the previous release: this one, compiled to know only level 1. */
+        /** Plays the previous release: this one, compiled to know only the level before its newest. */
         static Build previous(Path classes) throws IOException {
             EditedClass.compile(
                     Versions.class.getName(),
