@@ -1,6 +1,6 @@
 package dev.quorate.core;
 
-import dev.quorate.core.backup.EarlierCalls;
+import dev.quorate.core.backup.legacy.EarlierCalls;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Executes the log of a store on a service, and then undoes that. It changes no file. */
-final class Rehearsal {
+public final class Rehearsal {
     private Rehearsal() {}
 
     /**
@@ -24,7 +24,7 @@ final class Rehearsal {
      * @param service in its initial state, and not yet attached to a store
      * @param usig the directory of the replica's USIG
      */
-    static void run(StoredReplica store, Path usig, ReplicatedService service) {
+    public static void run(StoredReplica store, Path usig, ReplicatedService service) {
         int version = store.config().versions().service();
         try {
             ByteArrayOutputStream initial = new ByteArrayOutputStream();

@@ -207,7 +207,7 @@ class ArchitectureTest {
             Map.entry("Recovery -> backup.Reexecution", "it executes their log"),
             Map.entry("Recovery -> runtime.DecisionCell", "and leaves the decision in a store"),
             Map.entry("Recovery -> runtime.EpochFile", "and in the history"),
-            Map.entry("Replica -> backup.EarlierCalls", "an old log is rehearsed before a replica starts on it"),
+            Map.entry("Replica -> backup.legacy.EarlierCalls", "an old log is rehearsed before a replica starts on it"),
             Map.entry("Replica -> storage.StoreProvider", "an application chooses the store of a replica"),
             Map.entry(
                     "ClusterFolder -> storage.FileStore",

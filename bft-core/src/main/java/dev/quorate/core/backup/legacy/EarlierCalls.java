@@ -1,4 +1,4 @@
-package dev.quorate.core.backup;
+package dev.quorate.core.backup.legacy;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
@@ -6,6 +6,7 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.backup.Rehearsal;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.runtime.StoredReplica;
