@@ -9,14 +9,18 @@ import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.check.TruncationChecker;
 import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.fault.Fault;
+import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.node.service.ServiceOnMap;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
@@ -93,13 +97,28 @@ final class Convergence {
 
     private boolean replicasCatchUp() {
         long farthest = positions().max().orElse(0);
-        if (time.runUntil(world.now() + CATCH_UP_NANOS, this::replicasAreLevel)) {
+        if (time.runUntil(world.now() + CATCH_UP_NANOS + thinLinkNanos(), this::replicasAreLevel)) {
             return true;
         } else if (positions().allMatch(position -> position >= farthest)) {
             world.exempt(Exemption.MOVING_TARGET);
             return true;
         }
         return false;
+    }
+
+    /** A thin link may have to carry the map's largest value to each of the other replicas. */
+    private long thinLinkNanos() {
+        RunPlan plan = model.plan();
+        long bytes = (cluster.config().n() - 1L)
+                * plan.service()
+                        .map()
+                        .flatMap(MapPlan::shape)
+                        .map(ServiceOnMap.Shape::largestValueBytes)
+                        .orElse(0);
+        return plan.faults().stream()
+                .filter(fault -> fault.kind() == Fault.Kind.THIN_LINKS)
+                .mapToLong(fault -> TimeUnit.MILLISECONDS.toNanos(bytes / fault.strength()))
+                .sum();
     }
 
     /** Asked after every step, like those clients that wait. */

@@ -37,7 +37,8 @@ import java.util.function.Supplier;
  *   <li>Liars stop (with attackers): correct replicas finish the remaining calls alone.
  *   <li>Timers: due timers fire without any calls. Backups tolerate an overdue timer for {@code maxClockSkewMillis}, so the
  *       run advances the wall clocks after 20 idle seconds.
- *   <li>Catch-up: every reconfiguration takes effect, and replicas then reach one position within 20 seconds. One that knows no
+ *   <li>Catch-up: every reconfiguration takes effect, and replicas then reach one position within 20 seconds, plus the time
+ *       that a thin link needs for the largest value. One that knows no
  *       correct member first gets the current configuration.
  *   <li>Repairs: diverged or damaged replicas repair themselves and those without a store rejoin, unless they cannot start or
  *       their links or clock stay broken.
