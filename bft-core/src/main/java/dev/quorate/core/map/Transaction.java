@@ -45,7 +45,7 @@ final class Transaction implements StateMap {
     /** Gets each tree that a range reads. */
     private final Consumer<Tree> lender;
 
-    /** Of the keys that were written, but are not among the {@link #changes}. */
+    /** The first byte of each key that was written, but is not among the {@link #changes}. */
     final BitSet firstBytes = new BitSet(0);
 
     /** Null unless a watch rule reads. */

@@ -112,7 +112,7 @@ final class WatchPermissions {
         firstBytes.stream().forEach(first -> unwatchedWrites.put(first, at));
     }
 
-    /** So one client's queries cannot displace another's watches. */
+    /** Forgets the oldest watch of the client that has the most, so that one client cannot displace another's watches. */
     private void forgetOneOfTheGreediest() {
         Map<ClientId, Integer> counts = new TreeMap<>();
         known.keySet().forEach(watcher -> counts.merge(watcher.client(), 1, Integer::sum));

@@ -85,6 +85,11 @@ public record Result(Outcome outcome, Bytes value) {
         return refused(Bytes.wrap(Arrays.copyOf(reason, Math.min(reason.length, maxResultBytes))));
     }
 
+    /** Whether this is the result of {@link #untilRaised} for these versions. */
+    public boolean advisesRaise(Versions versions) {
+        return untilRaised(versions).filter(this::equals).isPresent();
+    }
+
     /** The refusal of every call while the cluster {@linkplain Versions#awaitsRaise awaits a raise}; otherwise empty. */
     public static Optional<Result> untilRaised(Versions versions) {
         return versions.awaitsRaise()

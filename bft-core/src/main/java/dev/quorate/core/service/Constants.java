@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Recognises objects that cannot change, so that a watch rule which reaches nothing else depends on the map alone. */
 public final class Constants {
-    /** Also ends cycles. */
+    /** How many references are followed. The limit also ends the search in a cycle. */
     private static final int MAX_DEPTH = 8;
 
     /** These are immutable, or keep their state in the map. */

@@ -351,7 +351,8 @@ public final class SessionRun {
 
         @Override
         public void deliver(ClientEffect outcome) {
-            if (outcome instanceof ClientEffect.Complete complete && advisesRaise(complete.result())) {
+            if (outcome instanceof ClientEffect.Complete complete
+                    && complete.result().advisesRaise(config().versions())) {
                 world.situations().reached(Situation.CALL_AWAITS_RAISE);
                 giveUp(complete.ticket());
                 listener.failed(complete.ticket(), InvocationException.Reason.REFUSED);
@@ -374,10 +375,6 @@ public final class SessionRun {
             } else if (outcome instanceof ClientEffect.Contradicted contradicted) {
                 world.note(Situation.CLIENT_CATCHES_LIAR, client, "finds " + contradicted.replica() + " faulty");
             }
-        }
-
-        private boolean advisesRaise(Result result) {
-            return Result.untilRaised(config().versions()).equals(Optional.of(result));
         }
 
         @Override
