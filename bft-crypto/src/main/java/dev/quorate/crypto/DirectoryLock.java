@@ -23,10 +23,10 @@ public final class DirectoryLock implements Closeable {
     /** What the name of a directory's property starts with; the path of the locked file follows. */
     private static final String HELD = "dev.quorate.lock:";
 
-    private final Path file;
+    private final HeldFile file;
     private final FileChannel channel;
 
-    private DirectoryLock(Path file, FileChannel channel) {
+    private DirectoryLock(HeldFile file, FileChannel channel) {
         this.file = file;
         this.channel = channel;
     }
@@ -58,7 +58,7 @@ public final class DirectoryLock implements Closeable {
             throw inUse.apply("this process");
         }
         try {
-            return new DirectoryLock(file, lock(file, toRead, inUse));
+            return lock(file, toRead, inUse);
         } catch (IOException | RuntimeException e) {
             System.clearProperty(HELD + file);
             throw e;
@@ -67,7 +67,7 @@ public final class DirectoryLock implements Closeable {
 
     /** The channel holds the lock, and gives it up when it is closed. */
     @SuppressWarnings("resource")
-    private static FileChannel lock(Path file, boolean toRead, Function<String, ? extends IOException> inUse)
+    private static DirectoryLock lock(Path file, boolean toRead, Function<String, ? extends IOException> inUse)
             throws IOException {
         FileChannel channel = toRead
                 ? FileChannel.open(file, StandardOpenOption.READ)
@@ -76,11 +76,16 @@ public final class DirectoryLock implements Closeable {
             if (channel.tryLock(0, Long.MAX_VALUE, toRead) == null) {
                 throw inUse.apply("another process");
             }
-            return channel;
+            return new DirectoryLock(new HeldFile(file), channel);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;
         }
+    }
+
+    /** Throws a {@link java.nio.file.NoSuchFileException} if the lock file is gone, or the whole directory. */
+    public void requireHeld() throws IOException {
+        file.requireInPlace("Without this lock, a second process could use the directory");
     }
 
     /** Releases the lock. Further calls do nothing. */
@@ -88,7 +93,7 @@ public final class DirectoryLock implements Closeable {
     public void close() throws IOException {
         if (channel.isOpen()) {
             channel.close();
-            System.clearProperty(HELD + file);
+            System.clearProperty(HELD + file.path());
         }
     }
 }

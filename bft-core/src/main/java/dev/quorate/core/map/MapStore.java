@@ -265,11 +265,12 @@ public final class MapStore implements Closeable {
         }
     }
 
-    /** Checks a portion of the last checkpoint's map against its digests, and deletes a portion of the garbage. Ends an import. */
+    /** Checks the engine's files and a portion of the last checkpoint's map, and deletes a portion of the garbage. Ends an import. */
     public synchronized void scrub() throws StoreException {
         health.check();
         running = null;
         attempt(() -> {
+            engine.inspect();
             collect();
             base.ifPresent(root -> scrubber.step(root, this::readAgain));
         });

@@ -40,7 +40,6 @@ public final class FileStore implements ReplicaStore {
     private final StoreException interrupted;
 
     private volatile LogFiles log;
-    private volatile boolean usesRocksDb;
 
     private volatile StoreException failure;
     private volatile boolean closed;
@@ -291,7 +290,7 @@ public final class FileStore implements ReplicaStore {
             checkOpen();
             attempt(() -> {
                 if (log != null) {
-                    log.close(false);
+                    log.close();
                 }
                 LogFiles.startOver(disk, owner, settings, newestSnapshot);
                 log = LogFiles.open(disk, StoreReader.read(disk), settings);
@@ -326,9 +325,7 @@ public final class FileStore implements ReplicaStore {
     public StateEngine openEngine() throws StoreException {
         checkOpen();
         try {
-            StateEngine engine = engines.open(disk, settings);
-            usesRocksDb = !(engine instanceof JournalEngine);
-            return engine;
+            return engines.open(disk, settings);
         } catch (StoreException e) {
             throw e;
         } catch (IOException e) {
@@ -340,17 +337,17 @@ public final class FileStore implements ReplicaStore {
     public Optional<DiskUse> inspect() throws StoreException {
         synchronized (logLock) {
             checkUsable();
-            attempt(() -> {
-                for (String name :
-                        List.of(Layout.IDENTITY, Layout.MARK, log.writer().fileName())) {
-                    disk.requirePresent(name);
-                }
-                if (usesRocksDb) {
-                    disk.requirePresent(Layout.ROCKSDB);
-                }
-            });
+            attempt(this::requireFiles);
         }
         return useOf(disk);
+    }
+
+    private void requireFiles() throws IOException {
+        for (String segment : log.writer().fileNames()) {
+            disk.requirePresent(segment);
+        }
+        disk.requirePresent(Layout.MARK);
+        disk.requirePresent(Layout.IDENTITY);
     }
 
     @Override
@@ -362,9 +359,11 @@ public final class FileStore implements ReplicaStore {
                     return;
                 }
                 closed = true;
-                try (lock) {
-                    if (log != null) {
-                        log.close(failure == null);
+                try (lock;
+                        LogFiles open = log) {
+                    if (open != null && failure == null) {
+                        requireFiles();
+                        open.finish();
                     }
                 } catch (IOException e) {
                     throw failed(disk, e);
@@ -389,7 +388,9 @@ public final class FileStore implements ReplicaStore {
             broken = failed(disk, e);
             throw broken;
         } finally {
-            failure = failure == null ? broken : failure;
+            if (broken != null && failure == null) { // The log and the snapshots come here under different locks.
+                failure = broken;
+            }
         }
     }
 

@@ -75,6 +75,7 @@ final class JournalEngine implements StateEngine {
             journal.append(changes);
             if (sync) {
                 journal.sync();
+                disk.requirePresent(Layout.JOURNAL);
             }
             memory.write(changes, sync);
             if (journal.bytes() > 2 * memory.bytes(Journal.OVERHEAD_BYTES) + slackBytes) {
@@ -87,8 +88,14 @@ final class JournalEngine implements StateEngine {
     public void setAside() throws StoreException {
         attempt(() -> {
             journal.sync();
+            disk.requirePresent(Layout.JOURNAL);
             moveAside();
         });
+    }
+
+    @Override
+    public void inspect() throws StoreException {
+        attempt(() -> disk.requirePresent(Layout.JOURNAL));
     }
 
     private void moveAside() throws IOException {
@@ -139,6 +146,7 @@ final class JournalEngine implements StateEngine {
         closed = true;
         try (Journal last = journal) {
             if (failure == null) {
+                disk.requirePresent(Layout.JOURNAL);
                 last.finish();
             }
         } catch (IOException e) {

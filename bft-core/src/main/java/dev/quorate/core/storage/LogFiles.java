@@ -96,20 +96,17 @@ record LogFiles(LogWriter writer, MarkFile mark) implements Closeable {
         }
     }
 
-    /** Closes the log, first syncing it and recording a graceful shutdown if {@code clean}. */
-    void close(boolean clean) throws IOException {
-        try (mark;
-                writer) {
-            if (clean) {
-                writer.sync();
-                mark.settle(mark.mark().closed());
-            }
-        }
+    /** Syncs the log, and records a graceful shutdown. */
+    void finish() throws IOException {
+        writer.sync();
+        mark.settle(mark.mark().closed());
     }
 
     @Override
     public void close() throws IOException {
-        close(false);
+        try (mark) {
+            writer.close();
+        }
     }
 
     /** The cells as they are now. */

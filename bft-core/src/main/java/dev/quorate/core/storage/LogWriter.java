@@ -22,6 +22,9 @@ final class LogWriter implements Closeable {
     private final LogState state;
     private final NavigableMap<Long, Long> highest;
 
+    /** All segments that a restart would read. They stay open, so that one that is deleted can be saved. */
+    private final NavigableMap<Long, DiskFile> files = new TreeMap<>();
+
     private DiskFile file;
     private EntryFormat format;
     private long number;
@@ -57,13 +60,22 @@ final class LogWriter implements Closeable {
         this.state = state;
         this.highest = new TreeMap<>(highest);
         hasLostLog = disk.list().contains(Layout.LOST_LOG);
-        begin(last);
+        try {
+            for (long earlier : this.highest.headMap(last.number()).keySet()) {
+                files.put(earlier, disk.open(Layout.segment(earlier)));
+            }
+            begin(last);
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
         // What was copied to it was in the one before.
         this.highest.put(number, highest.getOrDefault(number - 1, -1L));
     }
 
     private void begin(SegmentHeader header) throws IOException {
         file = disk.open(Layout.segment(header.number()));
+        files.put(header.number(), file);
         format = new EntryFormat(salt, header.number());
         number = header.number();
         end = header.filled();
@@ -79,6 +91,11 @@ final class LogWriter implements Closeable {
     /** The name of the file that it appends to. */
     String fileName() {
         return Layout.segment(number);
+    }
+
+    /** The names of all segments that a restart would read. */
+    List<String> fileNames() {
+        return files.keySet().stream().map(Layout::segment).toList();
     }
 
     /** Whether so many entries, with so many bytes in all, fit into the segment. */
@@ -144,7 +161,6 @@ final class LogWriter implements Closeable {
         if (!syncing || reported < end) {
             file.sync();
         }
-        file.close();
         begin(segments.make(number + 1, end, state.carried(), List.of(), room));
         mark.write(mark.mark().at(number, end));
         mark.sync();
@@ -162,6 +178,8 @@ final class LogWriter implements Closeable {
         mark.sync();
         for (long unneeded = before; unneeded < first; unneeded++) {
             highest.remove(unneeded);
+            disk.requirePresent(Layout.segment(unneeded));
+            files.remove(unneeded).close();
             segments.retire(unneeded);
         }
         if (hasLostLog && mark.mark().status() == Mark.Status.SOUND) {
@@ -179,6 +197,8 @@ final class LogWriter implements Closeable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        for (DiskFile segment : files.values()) {
+            segment.close();
+        }
     }
 }

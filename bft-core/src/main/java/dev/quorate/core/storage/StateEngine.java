@@ -59,6 +59,14 @@ public interface StateEngine extends Closeable {
     /** Deletes any records that were set aside. */
     void dropSalvage() throws StoreException;
 
+    /**
+     * Checks that a restart would find every record, even if files were deleted while the engine had them open, and saves the
+     * records again if it can. The replica calls this every few seconds. By default, it does nothing.
+     *
+     * @since 2.0
+     */
+    default void inspect() throws StoreException {}
+
     /** Releases the engine. Closing again does nothing. */
     @Override
     void close() throws StoreException;

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes to an open file succeed after it was deleted, so a store has to look. */
@@ -38,8 +42,8 @@ class LostFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*", "log-*", "lock", "mark", "identity"})
-    void anIdleStoreNoticesADeletedFile(String glob) throws IOException {
+    @ValueSource(strings = {"*", "lock", "identity"})
+    void anIdleStoreFailsWithoutAFileThatItCannotSave(String glob) throws IOException {
         try (ReplicaStore store = open()) {
             assertThat(store.inspect().orElseThrow().usedBytes()).isPositive();
 
@@ -47,6 +51,79 @@ class LostFilesTest {
 
             assertThatThrownBy(store::inspect).hasMessageContaining("deleted or unmounted");
             assertThatThrownBy(() -> store.append(GROUP)).hasMessageContaining("deleted or unmounted");
+        }
+    }
+
+    private static List<LogEntry> record(int number) {
+        return List.of(new LogEntry.Logged(new SequenceNumber(number), Bytes.wrap(new byte[] {(byte) number})));
+    }
+
+    private OpenedStore openWithJournal(Path directory) throws StoreException {
+        return FileStore.on(new DirectoryDisk(directory), new FileStoreSettings(Durability.SYNC, 64 << 10))
+                .open(OWNER);
+    }
+
+    /** The log has two segments. Unless the store is closed at once, its process is killed after an inspection and a write. */
+    @ParameterizedTest
+    @CsvSource({
+        "log-*, false, false",
+        "log-*, false, true",
+        "log-*, true, false",
+        "mark, false, false",
+        "mark, true, true",
+        "map-journal, false, false",
+        "map-journal, true, false",
+        "map-journal, false, true"
+    })
+    void anOpenFileThatIsDeletedOrEmptiedIsSaved(String glob, boolean isRotated, boolean closesAtOnce)
+            throws IOException {
+        Path directory = folder.resolve("store");
+        Path restarted = closesAtOnce ? directory : Files.createDirectory(folder.resolve("killed"));
+        Bytes key = Bytes.wrap(new byte[] {7});
+        try (ReplicaStore first = openWithJournal(directory).store()) {
+            first.append(record(1));
+        }
+        try (ReplicaStore store = openWithJournal(directory).store();
+                StateEngine engine = store.openEngine()) {
+            store.append(record(2));
+            engine.write(List.of(StateEngine.Change.put(key, key)), true);
+            List<Path> before = PrivateFiles.list(directory);
+            delete(glob);
+            for (Path file : before) {
+                if (isRotated && Files.notExists(file)) {
+                    Files.createFile(file);
+                }
+            }
+            if (!closesAtOnce) {
+                store.inspect();
+                engine.inspect();
+                store.append(record(3));
+                for (Path file : PrivateFiles.list(directory)) {
+                    Files.copy(file, restarted.resolve(file.getFileName()));
+                }
+            }
+        }
+
+        OpenedStore opened = openWithJournal(restarted);
+        try (ReplicaStore store = opened.store();
+                StateEngine engine = store.openEngine()) {
+            assertThat(opened.recovered().condition()).isEqualTo(Condition.INTACT);
+            assertThat(opened.recovered().records()).hasSize(closesAtOnce ? 2 : 3);
+            assertThat(engine.get(key)).contains(key);
+        }
+    }
+
+    @Test
+    void aSyncSavesTheSegmentOrJournalThatItIsFor() throws IOException {
+        try (ReplicaStore store = openWithJournal(folder.resolve("store")).store();
+                StateEngine engine = store.openEngine()) {
+            List<Path> before = PrivateFiles.list(folder.resolve("store"));
+            delete("{log-*,map-journal}");
+
+            store.append(record(1));
+            engine.write(List.of(), true);
+
+            assertThat(PrivateFiles.list(folder.resolve("store"))).isEqualTo(before);
         }
     }
 

@@ -10,11 +10,9 @@ import java.nio.file.StandardOpenOption;
 /** A file. */
 final class FileStorage implements Storage {
     private final FileChannel channel;
-    private final StateWatch watch;
 
     /** Opens a file that exists. */
     FileStorage(Path file) throws IOException {
-        watch = new StateWatch(file);
         channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
@@ -41,7 +39,6 @@ final class FileStorage implements Storage {
     public void force() throws IOException {
         // The size never changes, so there is no metadata to wait for.
         channel.force(false);
-        watch.requirePresent();
     }
 
     @Override

@@ -99,6 +99,9 @@ final class SoftwareUsig implements Usig {
             // Whatever happens from here to the end, it is not known how far the counter got.
             failed = true;
             log.creating(counter, confirmed, message);
+            if (mayBlock()) {
+                inspect(); // The counter is durable only if a restart finds it.
+            }
             UniqueIdentifier ui = certified(counter, message);
             unconfirmed.addLast(message);
             failed = false;

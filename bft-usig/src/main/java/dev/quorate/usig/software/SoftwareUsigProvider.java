@@ -2,6 +2,7 @@ package dev.quorate.usig.software;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DirectoryLock;
+import dev.quorate.crypto.HeldFile;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
@@ -145,7 +146,8 @@ abstract class SoftwareUsigProvider implements UsigProvider {
                     file.close();
                 }
             };
-            return new SoftwareUsig(header.identity(), header.mode(), certifier, opening, watch(directory), resources);
+            return new SoftwareUsig(
+                    header.identity(), header.mode(), certifier, opening, watch(directory, lock), resources);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -169,11 +171,12 @@ abstract class SoftwareUsigProvider implements UsigProvider {
         UsigIdentity identity = header.opened() ? identity(epoch + 1, certifier) : header.identity();
         StateFile.create(directory, StateHeader.of(CounterMode.VOLATILE, true, identity));
         forgetAllBut(directory, List.of()); // What is in memory only needs no file.
-        return new SoftwareUsig(identity, CounterMode.VOLATILE, certifier, Opening.fresh(), watch(directory), lock);
+        return new SoftwareUsig(
+                identity, CounterMode.VOLATILE, certifier, Opening.fresh(), watch(directory, lock), lock);
     }
 
-    private static Optional<StateWatch> watch(Path directory) throws IOException {
-        return Optional.of(new StateWatch(directory.resolve(StateFile.NAME)));
+    private static Optional<StateWatch> watch(Path directory, DirectoryLock lock) throws IOException {
+        return Optional.of(new StateWatch(new HeldFile(directory.resolve(StateFile.NAME)), lock));
     }
 
     private UsigIdentity begin(Path directory, CounterMode mode, long epoch, Optional<UsigIdentity> before)

@@ -1,36 +1,19 @@
 package dev.quorate.usig.software;
 
+import dev.quorate.crypto.DirectoryLock;
+import dev.quorate.crypto.HeldFile;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
 
-/** Notices that the state file of an open USIG is no longer in its directory. Writes to an unlinked file succeed, and are lost. */
-final class StateWatch {
-    private final Path file;
-    private final Object key;
-
-    StateWatch(Path file) throws IOException {
-        this.file = file;
-        this.key = keyOf(file);
-    }
-
-    /** Thread-safe. */
+/**
+ * Notices that an open USIG has lost its state file, or the lock that keeps a second process out. Unlike a store, a USIG does not
+ * save a deleted file again: that would leave a moved one behind as an outdated copy of the counter. Thread-safe.
+ */
+record StateWatch(HeldFile state, DirectoryLock lock) {
     void requirePresent() throws IOException {
-        try {
-            if (Objects.equals(key, keyOf(file))) {
-                return;
-            }
-        } catch (NoSuchFileException e) {
-            // Reported below.
+        if (!state.isInPlace()) {
+            throw UsigStateException.vanished(state.path());
         }
-        throw UsigStateException.vanished(file);
-    }
-
-    private static Object keyOf(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        lock.requireHeld();
     }
 }

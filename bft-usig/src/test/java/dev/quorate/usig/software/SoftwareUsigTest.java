@@ -388,4 +388,17 @@ class SoftwareUsigTest {
             }
         }
     }
+
+    /** A second process could open it now, and give out the same counters. */
+    @Test
+    void aUsigWhoseLockIsDeletedCertifiesNothing() throws IOException {
+        UsigContext context = context("unlocked", "synced");
+        hmac.init(context, 0);
+        try (Usig usig = hmac.open(context, Optional.empty())) {
+            Files.delete(context.directory().resolve("lock"));
+
+            assertThatThrownBy(usig::inspect).hasMessageContaining("a second process");
+            assertThatThrownBy(() -> usig.createUi(MESSAGE)).hasMessageContaining("a second process");
+        }
+    }
 }

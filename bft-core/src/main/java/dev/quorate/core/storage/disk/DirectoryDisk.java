@@ -17,8 +17,8 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A directory on the local file system. Only the owner can read the files it creates. Thread-safe. */
 public final class DirectoryDisk implements Disk {
@@ -27,10 +27,9 @@ public final class DirectoryDisk implements Disk {
     private final Path directory;
 
     /** Null unless this object holds the lock. */
-    private volatile Lock lock;
-
-    /** @param key tells the file from a later one of that name */
-    private record Lock(String name, Object key) {}
+    private volatile DirectoryLock lock;
+    /** The files that {@link #open} has returned, by name, until they are closed. */
+    private final Map<String, ChannelFile> inUse = new ConcurrentHashMap<>();
 
     /** @param directory need not exist */
     public DirectoryDisk(Path directory) {
@@ -71,13 +70,19 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new ChannelFile(
-                FileChannel.open(directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+        Path path = directory.resolve(name);
+        ChannelFile file = new ChannelFile(
+                path,
+                FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE),
+                closed -> inUse.remove(name, closed));
+        inUse.put(name, file);
+        return file;
     }
 
     @Override
     public DiskFile openToRead(String name) throws IOException {
-        return new ChannelFile(FileChannel.open(directory.resolve(name), StandardOpenOption.READ));
+        Path path = directory.resolve(name);
+        return new ChannelFile(path, FileChannel.open(path, StandardOpenOption.READ), closed -> {});
     }
 
     @Override
@@ -85,14 +90,8 @@ public final class DirectoryDisk implements Disk {
         if (lock == null) {
             PrivateFiles.createDirectory(directory);
         }
-        return new ChannelFile(FileChannel.open(
-                directory.resolve(name),
-                Set.of(
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE),
-                PrivateFiles.ownerOnly(directory, "rw-------")));
+        Path path = directory.resolve(name);
+        return new ChannelFile(path, ChannelFile.create(path), closed -> {});
     }
 
     @Override
@@ -118,30 +117,26 @@ public final class DirectoryDisk implements Disk {
     public Closeable lock(String name) throws IOException {
         PrivateFiles.createDirectory(directory);
         DirectoryLock held = DirectoryLock.take(directory, name, DiskInUseException::new);
-        try {
-            lock = new Lock(name, keyOf(name));
-        } catch (IOException e) {
-            held.close();
-            throw e;
-        }
+        lock = held;
         return () -> {
             lock = null;
             held.close();
         };
     }
 
+    /** An open file is saved under its name again, provided that the directory is still the one that was locked. */
     @Override
     public void requirePresent(String name) throws IOException {
-        Lock held = lock;
-        if (held != null && !Objects.equals(held.key(), keyOf(held.name()))) {
-            throw new NoSuchFileException(directory.resolve(held.name()).toString(), null, "replaced");
+        DirectoryLock held = lock;
+        if (held != null) {
+            held.requireHeld();
         }
-        keyOf(name);
-    }
-
-    private Object keyOf(String name) throws IOException {
-        return Files.readAttributes(directory.resolve(name), BasicFileAttributes.class)
-                .fileKey();
+        ChannelFile file = inUse.get(name);
+        if (file == null) {
+            directory.getFileSystem().provider().checkAccess(directory.resolve(name));
+        } else {
+            file.saveIfDeleted();
+        }
     }
 
     /** Every user of the directory leaves the lock file behind, so a directory without that file is not in use. */

@@ -52,8 +52,9 @@ public interface Disk {
     }
 
     /**
-     * Throws a {@link java.nio.file.NoSuchFileException} if a file was deleted, or the directory that was
-     * {@linkplain #lock locked} is gone. Writes to an open file do not notice that. By default, nothing is checked.
+     * Returns only if a restart would find this file, which may be open. Writes to an open file do not notice that it was deleted,
+     * or that the {@linkplain #lock locked} directory is gone. A disk then either saves the file durably under its name again, or
+     * throws a {@link java.nio.file.NoSuchFileException}. By default, nothing is checked.
      */
     default void requirePresent(String name) throws IOException {}
 

@@ -2,6 +2,7 @@ package dev.quorate.operator.inspect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.crypto.HeldFile;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
@@ -33,6 +34,7 @@ final class ExportFile implements Closeable {
 
     private final Path path;
     private final FileChannel file;
+    private final HeldFile held;
 
     /** Where the last whole line begins, and where it ends without its line break. */
     private long start;
@@ -53,6 +55,7 @@ final class ExportFile implements Closeable {
                 path,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
                 PrivateFiles.ownerOnly(path, "rw-------"));
+        this.held = new HeldFile(path);
     }
 
     /** Locks the file, and returns its content without a torn line. */
@@ -131,6 +134,7 @@ final class ExportFile implements Closeable {
 
     void flush() throws IOException {
         writer().flush();
+        held.requireInPlace("Run the export again, and keep log rotation away from it");
     }
 
     private Writer writer() throws IOException {

@@ -5,6 +5,7 @@ import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.crypto.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.CompactRangeOptions;
@@ -92,7 +93,7 @@ final class Compactor implements Closeable {
         long tables = tableBytes();
         long free = directory.toFile().getUsableSpace();
         boolean hasRoom = hasRoom(free - (isAutomatic ? 0 : SLACK_BYTES), tables);
-        if (hasRoom != isAutomatic) {
+        if (hasRoom != isAutomatic && Files.exists(directory)) { // The engine saves a deleted one.
             db.setOptions(MutableColumnFamilyOptions.builder()
                     .setDisableAutoCompactions(!hasRoom)
                     .build());

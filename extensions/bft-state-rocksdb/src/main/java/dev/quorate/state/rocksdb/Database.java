@@ -7,11 +7,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
@@ -19,6 +22,9 @@ import org.rocksdb.WriteOptions;
 
 /** One open database. Using it during or after {@link #close} crashes the JVM. */
 final class Database implements Closeable {
+    static final String SYNCED = "SYNCED";
+
+    private static final int COPY_BATCH_BYTES = 4 << 20;
     /** A batch's header, and at most what it adds to each change. */
     private static final int FRAMING_BYTES = 12;
 
@@ -27,6 +33,7 @@ final class Database implements Closeable {
     private final NumberFile mark;
 
     private RocksDB db;
+    private LiveFiles files;
     private Compactor compactor;
 
     private Database(Options options, NumberFile mark) {
@@ -37,10 +44,11 @@ final class Database implements Closeable {
     /** Opens or creates a database. It has every synced write, or this throws an exception for which {@link #isDamage} holds. */
     static Database open(Path directory, Tuning tuning) throws IOException, RocksDBException {
         PrivateFiles.createDirectory(directory);
-        NumberFile mark = new NumberFile(directory.resolve("SYNCED"));
+        NumberFile mark = new NumberFile(directory.resolve(SYNCED));
         Database database = new Database(tuning.options(), mark);
         try {
             database.recover(directory, tuning);
+            database.files = new LiveFiles(database.db, directory);
             database.compactor = new Compactor(database.db, directory);
             database.compactor.start();
             return database;
@@ -141,6 +149,36 @@ final class Database implements Closeable {
             mark.write(db.getLatestSequenceNumber());
         }
         compactor.onWritten(changes);
+    }
+
+    LiveFiles files() {
+        return files;
+    }
+
+    /** Writes the memtable to a table, and begins a new WAL, so that the old one is no longer needed. */
+    void replaceWal() throws IOException, RocksDBException {
+        // RocksDB ignores the flush of an empty memtable, so this writes what is there already.
+        write(List.of(new Change(Bytes.EMPTY, get(Bytes.EMPTY))), false);
+        try (FlushOptions how = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+            db.flush(how);
+        }
+    }
+
+    /** Writes all records durably to another database. Tables that were deleted can be read for as long as they are open. */
+    void copyTo(Database copy) throws IOException, RocksDBException {
+        try (RocksIterator records = db.newIterator()) {
+            records.seekToFirst();
+            do {
+                List<Change> batch = new ArrayList<>();
+                for (long bytes = 0; records.isValid() && bytes < COPY_BATCH_BYTES; records.next()) {
+                    Bytes value = Bytes.wrap(records.value());
+                    batch.add(Change.put(Bytes.wrap(records.key()), value));
+                    bytes += FRAMING_BYTES + value.length();
+                }
+                records.status();
+                copy.write(batch, !records.isValid());
+            } while (records.isValid());
+        }
     }
 
     private static int batchBytes(List<Change> changes) {

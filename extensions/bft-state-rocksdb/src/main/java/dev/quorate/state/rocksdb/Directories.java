@@ -13,13 +13,17 @@ final class Directories {
     static final String TABLE = ".sst";
     static final String WAL = ".log";
 
+    /** A number has at least six digits. */
+    static final Comparator<Path> BY_NUMBER =
+            Comparator.<Path>comparingInt(file -> file.toString().length()).thenComparing(Comparator.naturalOrder());
+
     private Directories() {}
 
     /** The files whose names end in {@code suffix}, the highest number first. */
     static List<Path> list(Path directory, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(suffix))
-                    .sorted(Comparator.reverseOrder())
+                    .sorted(BY_NUMBER.reversed())
                     .toList();
         } catch (UncheckedIOException e) {
             throw e.getCause();

@@ -5,8 +5,10 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.HeldFile;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.Scratch;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code current/SYNCED}: RocksDB's sequence number of a synced write and its complement, 8 bytes each.
  *   <li>{@code current/LOG*}: RocksDB's warnings, in at most three files of 1 MiB.
  *   <li>{@code old}: a database that was set aside; deleted after the repair.
+ *   <li>{@code copy}: a database that is being written, because {@code current} has lost a file while it was open.
  *   <li>{@code trash}: a database that is being deleted.
  * </ul>
  *
@@ -40,11 +43,14 @@ final class RocksEngine implements StateEngine {
     private final Path directory;
     private final Path current;
     private final Path old;
+    private final Path copy;
     private final Path trash;
     private final Tuning tuning = new Tuning();
     /** Shared to use a database, and exclusive to close one. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
+    /** The directory around this engine's. Nothing is saved into one that has taken its place. */
+    private HeldFile store;
     /** Null once the engine is closed, or if a new database could not be opened. */
     private Database database;
     /** Null if nothing is set aside. */
@@ -58,6 +64,7 @@ final class RocksEngine implements StateEngine {
         this.directory = directory;
         this.current = directory.resolve("current");
         this.old = directory.resolve("old");
+        this.copy = directory.resolve("copy");
         this.trash = directory.resolve("trash");
     }
 
@@ -74,7 +81,9 @@ final class RocksEngine implements StateEngine {
 
     private void recover() throws IOException, RocksDBException {
         PrivateFiles.createDirectory(directory);
+        store = new HeldFile(directory.toAbsolutePath().getParent());
         Scratch.deleteTree(trash);
+        Scratch.deleteTree(copy);
         try {
             database = Database.open(current, tuning);
         } catch (RocksDBException e) {
@@ -106,6 +115,46 @@ final class RocksEngine implements StateEngine {
     @Override
     public void write(List<Change> changes, boolean sync) throws StoreException {
         change(lock.readLock(), () -> database.write(changes, sync));
+        if (sync) {
+            inspect();
+        }
+    }
+
+    /** Stopping would discard the only copy of what deleted files held, so this saves it. */
+    @Override
+    public void inspect() throws StoreException {
+        change(this::saveLostFiles); // Reads go on, except while the database is swapped.
+    }
+
+    private void saveLostFiles() throws IOException, RocksDBException {
+        Optional<Path> missing = database.files().missing();
+        Optional<Path> lost = missing.isPresent() ? missing : database.files().lostWal();
+        if (lost.isPresent()) {
+            store.requireInPlace("Find out why. Then start the replica again: without its store, it rejoins");
+            if (missing.isPresent()) {
+                replaceDatabase();
+            } else {
+                database.replaceWal();
+            }
+            LOG.warn(HeldFile.saved(lost.get()));
+        }
+    }
+
+    private void replaceDatabase() throws IOException, RocksDBException {
+        LOG.warn("{} has lost a file. The replica writes the whole map again, and executes little meanwhile", current);
+        Scratch.deleteTree(copy); // An earlier attempt may have failed.
+        try (Database complete = Database.open(copy, tuning)) {
+            database.copyTo(complete);
+        }
+        lock.writeLock().lock();
+        try {
+            closeDatabase();
+            delete(current);
+            rename(copy, current);
+            database = Database.open(current, tuning);
+        } finally {
+            lock.writeLock().unlock();
+        }
     }
 
     @Override
@@ -181,14 +230,20 @@ final class RocksEngine implements StateEngine {
 
     @Override
     public void close() throws StoreException {
+        Closeable last = this::closeDatabase;
         lock.writeLock().lock();
-        try (tuning) {
-            closed = true;
+        try (tuning;
+                last) {
             closeSalvage();
-            closeDatabase();
+            if (database != null) {
+                saveLostFiles();
+            }
+        } catch (RocksDBException e) {
+            throw explain(e);
         } catch (IOException e) {
             throw failed(PrivateFiles.explain(e), e);
         } finally {
+            closed = true;
             lock.writeLock().unlock();
         }
     }
@@ -200,16 +255,16 @@ final class RocksEngine implements StateEngine {
     private void change(Lock held, Action action) throws StoreException {
         held.lock();
         try {
-            if (closed || failure != null) {
-                throw closed ? closedAlready() : failedAlready();
-            }
-            attempt(action);
+            change(action);
         } finally {
             held.unlock();
         }
     }
 
-    private void attempt(Action action) throws StoreException {
+    private void change(Action action) throws StoreException {
+        if (closed || failure != null) {
+            throw closed ? closedAlready() : failedAlready();
+        }
         try {
             action.run();
         } catch (RocksDBException e) {

@@ -258,6 +258,7 @@ final class TpmUsig implements Usig {
                     Reason.NOT_INITIALISED,
                     file + " was deleted or unmounted while its USIG was open. " + State.FILE.remedy());
         }
+        lock.requireHeld();
     }
 
     /** An estimate from how far the counter has moved since it was defined, over all generations. */
