@@ -133,14 +133,15 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int hashCode() {
-        if (hash == 0) {
-            int computed = 1;
+        int known = hash; // Read once: without a lock, a second read may still return 0.
+        if (known == 0) {
+            known = 1;
             for (int i = offset; i < offset + length; i++) {
-                computed = 31 * computed + array[i];
+                known = 31 * known + array[i];
             }
-            hash = computed;
+            hash = known;
         }
-        return hash;
+        return known;
     }
 
     /** Compares the bytes lexicographically, as unsigned values. */

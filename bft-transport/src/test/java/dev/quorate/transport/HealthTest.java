@@ -1,6 +1,7 @@
 package dev.quorate.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Operation;
@@ -19,6 +20,7 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.FileStoreSettings;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.core.storage.disk.DiskInUseException;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.testing.Patience;
@@ -26,6 +28,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -132,24 +135,57 @@ class HealthTest {
         awaitHealthy();
     }
 
+    /** No thread uses the store of an idle replica, so the first call that hangs is one of the close itself. */
     @Tag("long")
     @Test
-    void aDiskThatHangsUnderAnEventLoopShowsInTheHealth(@TempDir Path folder) {
-        CompletableFuture<Void> hangs = new CompletableFuture<>();
+    void aCloseReturnsBesideADiskThatHangsAndReleasesTheStoreLater(@TempDir Path folder) {
         CompletableFuture<Void> recovers = new CompletableFuture<>();
+        AtomicBoolean hangs = new AtomicBoolean();
+        Disk disk = before(folder, () -> {
+            if (hangs.get()) {
+                recovers.join();
+            }
+        });
+        cluster = TestCluster.of(Gated::new).manualStart().open();
+        cluster.start(
+                3, new Gated(), options -> options.storage(FileStore.on(disk, FileStoreSettings.of(Durability.SYNC))));
+        hangs.set(true);
+        try {
+            cluster.replica(3).close();
+            assertThatThrownBy(() -> new DirectoryDisk(folder).lock("lock")).isInstanceOf(DiskInUseException.class);
+        } finally {
+            recovers.complete(null);
+        }
+        Patience.eventually()
+                .ignoreException(DiskInUseException.class)
+                .untilAsserted(() -> new DirectoryDisk(folder).lock("lock").close());
+    }
+
+    /** A disk that runs a step before each of its calls. */
+    private Disk before(Path folder, Runnable step) {
         Disk real = new DirectoryDisk(folder);
-        Disk disk = (Disk) Proxy.newProxyInstance(
+        return (Disk) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    if (Thread.currentThread().getName().contains("-io")) {
-                        hangs.complete(null);
-                        recovers.join();
-                    }
+                    step.run();
                     try {
                         return method.invoke(real, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
                 });
+    }
+
+    @Tag("long")
+    @Test
+    void aDiskThatHangsUnderAnEventLoopShowsInTheHealth(@TempDir Path folder) {
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> recovers = new CompletableFuture<>();
+        Disk disk = before(folder, () -> {
+            if (Thread.currentThread().getName().contains("-io")) {
+                hangs.complete(null);
+                recovers.join();
+            }
+        });
         cluster = TestCluster.of(Gated::new).manualStart().open();
         cluster.start(
                 3, new Gated(), options -> options.storage(FileStore.on(disk, FileStoreSettings.of(Durability.SYNC))));

@@ -77,7 +77,7 @@ public final class Dialer {
 
     /** @param limit bounds concurrent handshakes with the target */
     public Dialer(EventLoop loop, ChannelSetup setup, ReplicaInfo target, DialLimit limit) {
-        this(loop, setup, target, limit, Optional.empty(), new Resolver());
+        this(loop, setup, target, limit, Optional.empty(), Resolver.SHARED);
     }
 
     /** @param otherKeys supplies the next key to present whenever the target does not know the last one */
@@ -87,7 +87,7 @@ public final class Dialer {
             ReplicaInfo target,
             DialLimit limit,
             Supplier<ChannelSecurity> otherKeys) {
-        this(loop, setup, target, limit, Optional.of(otherKeys), new Resolver());
+        this(loop, setup, target, limit, Optional.of(otherKeys), Resolver.SHARED);
     }
 
     Dialer(
@@ -199,7 +199,7 @@ public final class Dialer {
     }
 
     private void resolve() {
-        Channels.ignore(resolver.resolve(target.host(), target.port())
+        Channels.ignore(resolver.resolve(target.host(), target.port(), loop)
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     if (failure != null) {
                         retry(failure);

@@ -97,7 +97,7 @@ final class NettySession {
 
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private Future<?> waking;
-    private volatile Dialers dialers = Dialers.NONE;
+    private Dialers dialers = Dialers.NONE;
     /** The configuration in effect, as far as this client knows. */
     private volatile ClusterConfig cluster;
     /** The limits with which the client was started. */
@@ -128,7 +128,8 @@ final class NettySession {
         sides = makes;
         adopt(config);
         patience = config.limits();
-        dialers = makes.dialers(config, Dialers.NONE);
+        // On the event loop, which replaces the dialers as soon as the first of them hears of a later epoch.
+        afterCalls.execute(() -> guard(() -> dialers = makes.dialers(config, Dialers.NONE)));
     }
 
     private void adopt(ClusterConfig config) {

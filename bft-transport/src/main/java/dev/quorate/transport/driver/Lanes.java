@@ -116,13 +116,13 @@ final class Lanes {
         }
     }
 
-    boolean isServiceThread() {
-        return service.thread == Thread.currentThread();
+    boolean isServiceThread(Thread thread) {
+        return service.thread == thread;
     }
 
     /** After {@link #stop}: waits for the service's thread, and interrupts a service that takes too long. Returns whether it has ended. */
     boolean joinService(long timeoutMillis) throws InterruptedException {
-        return isServiceThread() || service.join(timeoutMillis);
+        return service.join(timeoutMillis);
     }
 
     /**

@@ -48,7 +48,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -61,6 +60,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
+    private static final long RELEASE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(24);
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
     private static final long LONGEST_FOR_UIS_MILLIS = 60_000;
     private static final long STATUS_TIMEOUT_MILLIS = 1000;
@@ -114,8 +114,10 @@ public final class NettyReplica implements ControlledReplica {
     private final AtomicReference<Cause> endCause = new AtomicReference<>();
 
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final AtomicBoolean releasing = new AtomicBoolean();
-    private final CountDownLatch released = new CountDownLatch(1);
+    /** The thread that first asked for the release, and waits for it. */
+    private final AtomicReference<Thread> releasedBy = new AtomicReference<>();
+    /** Releases everything. That may hang in a disk or a USIG, so no caller does it itself. */
+    private final Thread closer;
 
     private NettyReplica(
             ReplicaSetup setup, ReplicaLifecycle lifecycle, Function<ClusterConfig, TransportLimits> limits) {
@@ -136,6 +138,8 @@ public final class NettyReplica implements ControlledReplica {
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         thread = new Thread(this::run, name);
         thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
+        closer = new Thread(this::releaseAll, name + "-closer");
+        closer.setDaemon(true);
     }
 
     /** See {@link Replica.Builder#start()}. */
@@ -550,7 +554,7 @@ public final class NettyReplica implements ControlledReplica {
     /** The replica's own threads cannot wait for its work. */
     private void awaitCheckpoint() {
         Thread caller = Thread.currentThread();
-        if (!replays() || !isRunning() || caller.isInterrupted() || caller == thread || lanes.isServiceThread()) {
+        if (!replays() || !isRunning() || caller.isInterrupted() || caller == thread || lanes.isServiceThread(caller)) {
             return;
         }
         try {
@@ -578,76 +582,76 @@ public final class NettyReplica implements ControlledReplica {
         }
     }
 
-    /** Ends the threads, and releases everything. Waits a bounded time, also if another thread is doing that. */
+    /** Ends the threads, and releases everything. Waits a bounded time, even if it is interrupted. */
     private void release() {
-        boolean isFirst = releasing.compareAndSet(false, true);
-        boolean interrupted = false;
-        while (released.getCount() > 0) {
-            try {
-                if (isFirst) {
-                    releaseAll();
-                    released.countDown();
-                } else if (thread == Thread.currentThread()
-                        || !released.await(4 * STOP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-                    break;
-                }
-            } catch (InterruptedException e) {
-                interrupted = true; // Try again: anything left open now could never be closed.
+        Thread caller = Thread.currentThread();
+        synchronized (releasedBy) { // A second caller must find the closer started.
+            if (releasedBy.compareAndSet(null, caller)) {
+                startCloser();
             }
+        }
+        if (caller == thread && caller != releasedBy.get()) {
+            return; // The closer waits for this thread.
+        }
+        boolean interrupted = false;
+        long deadline = System.nanoTime() + RELEASE_TIMEOUT_NANOS;
+        while (closer.isAlive() && deadline - System.nanoTime() > 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(closer, deadline - System.nanoTime());
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (closer.isAlive()) {
+            warnOfHang();
         }
         if (interrupted) {
-            Thread.currentThread().interrupt();
+            caller.interrupt();
         }
     }
 
-    /** Safe to call again. */
-    private void releaseAll() throws InterruptedException {
-        boolean replicaEnded = joinReplicaThread();
-        lanes.stop(driver.service()::closeSnapshot);
-        boolean serviceEnded = lanes.joinService(STOP_TIMEOUT_MILLIS);
-        boolean isStoreClosed = closeStoreIfUnused(replicaEnded);
-        disconnect();
-        ticker.stop(STOP_TIMEOUT_MILLIS);
-        workers.close(STOP_TIMEOUT_MILLIS);
-
-        if (channels.close() && serviceEnded && isStoreClosed) {
-            LOG.info("{} has been closed", lifecycle.name());
-        } else {
-            LOG.warn(
-                    "{} has been closed, but one of its threads does not end: see whether its service, its USIG or its disk hangs",
-                    lifecycle.name());
-        }
-        if (!isStoreClosed) {
-            Thread closer = new Thread(this::closeStoreLater, thread.getName() + "-closer");
-            closer.setDaemon(true);
-            closer.start();
-        }
-    }
-
-    /** Closes the store and the USIG, unless a thread still uses one of them after a bounded wait. */
-    private boolean closeStoreIfUnused(boolean replicaEnded) throws InterruptedException {
-        boolean usigEnded = lanes.leaveUsig(STOP_TIMEOUT_MILLIS);
-        boolean isUnused = lanes.leaveStore(STOP_TIMEOUT_MILLIS) && replicaEnded && usigEnded;
-        if (isUnused) {
-            lifecycle.close();
-        }
-        return isUnused;
-    }
-
-    /** The application may go on, and want to start the replica again. */
-    private void closeStoreLater() {
+    private void startCloser() {
         try {
-            while (!closeStoreIfUnused(joinReplicaThread())) {
+            closer.start();
+        } catch (OutOfMemoryError e) {
+            releaseAll(); // The process has no thread to spare.
+        }
+    }
+
+    /** Closes the store and the USIG last, once no thread uses them, however long that takes: the application may start another replica. */
+    private void releaseAll() {
+        try {
+            joinReplicaThread();
+            lanes.stop(driver.service()::closeSnapshot);
+            boolean serviceEnded = lanes.isServiceThread(releasedBy.get()) || lanes.joinService(STOP_TIMEOUT_MILLIS);
+            disconnect();
+            ticker.stop(STOP_TIMEOUT_MILLIS);
+            workers.close(STOP_TIMEOUT_MILLIS);
+            boolean channelsEnded = channels.close();
+            while (!(lanes.leaveUsig(STOP_TIMEOUT_MILLIS)
+                    && lanes.leaveStore(STOP_TIMEOUT_MILLIS)
+                    && joinReplicaThread())) {
                 LOG.debug("A thread still uses the store or the USIG");
             }
-            LOG.info("{} has released its store", lifecycle.name());
+            lifecycle.close();
+            if (serviceEnded && channelsEnded) {
+                LOG.info("{} has been closed", lifecycle.name());
+            } else {
+                warnOfHang();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private void warnOfHang() {
+        LOG.warn(
+                "{} has been closed, but one of its threads does not end: see whether its service, its USIG or its disk hangs",
+                lifecycle.name());
+    }
+
     private boolean joinReplicaThread() throws InterruptedException {
-        if (thread == Thread.currentThread()) {
+        if (thread == releasedBy.get()) {
             return true;
         }
         thread.join(STOP_TIMEOUT_MILLIS);
