@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -30,6 +31,7 @@ import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
@@ -39,6 +41,9 @@ final class ClusterConfigYaml {
     private static final int MAX_FILE_BYTES = 256 << 20;
     /** The document, a list, its entries; and some to spare. */
     private static final int MAX_DEPTH = 8;
+
+    /** A line that is empty or a comment, or a limit, as group 1, with the comment that follows it. */
+    private static final Pattern COMMENT = Pattern.compile("(?m)^(?:(?:#.*)?\\n|(  \\w+: \\d+)  #.*)");
 
     private static final String REVOKED = "revokedClients";
     private static final String RECOVERIES = "recoveries";
@@ -77,11 +82,24 @@ final class ClusterConfigYaml {
             throw new ConfigException("there is no cluster configuration " + file, e);
         } catch (TextFiles.NotTextException e) {
             throw new ConfigException(e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(file + ": " + e.getMessage(), e);
         }
     }
 
     static ClusterConfig parse(String text, String where) {
-        return new ClusterConfigYaml(where).read(text);
+        return judged(where, () -> new ClusterConfigYaml(where).read(text));
+    }
+
+    /** Replicas parse signed texts, so an exception that no rule expects must be a verdict, too. */
+    private static <T> T judged(String where, Supplier<T> parsing) {
+        try {
+            return parsing.get();
+        } catch (ConfigException | IllegalArgumentException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new ConfigException(where + " is not a valid configuration: " + e, e);
+        }
     }
 
     /** The settings that say where a configuration belongs. They keep their form at every level. */
@@ -90,8 +108,10 @@ final class ClusterConfigYaml {
     /** Reads only the heading, because the rest may follow the rules of a later release. */
     static Heading heading(String text, String where) {
         ClusterConfigYaml yaml = new ClusterConfigYaml(where);
-        Map<?, ?> root = yaml.open(text);
-        return new Heading(yaml.hex(root, "clusterId", "the document"), yaml.versions, yaml.epoch(root));
+        return judged(where, () -> {
+            Map<?, ?> root = yaml.open(text);
+            return new Heading(yaml.hex(root, "clusterId", "the document"), yaml.versions, yaml.epoch(root));
+        });
     }
 
     /** Parses the document, and reads its versions. */
@@ -101,6 +121,9 @@ final class ClusterConfigYaml {
             LoadSettings settings = LoadSettings.builder()
                     .setLabel(where)
                     .setCodePointLimit(MAX_FILE_BYTES)
+                    // In one piece: the parser throws if a buffer ends within a surrogate pair, and copies it for each
+                    // refill.
+                    .setBufferSize(text.length() + 1)
                     .build();
             requirePlain(new Parse(settings).parseString(text));
             document = new Load(settings).loadFromString(text);
@@ -253,6 +276,11 @@ final class ClusterConfigYaml {
                 throw error("nested more than " + MAX_DEPTH + " levels deep");
             } else if (event instanceof CollectionEndEvent) {
                 depth--;
+            } else if (event instanceof ScalarEvent scalar
+                    && scalar.isPlain()
+                    && scalar.getValue().length() > SignedChange.MAX_CONFIGURATION_BYTES) {
+                throw error("a value is far too long, so this is no cluster configuration"); // A number takes quadratic
+                // time.
             }
         }
     }
@@ -385,8 +413,13 @@ final class ClusterConfigYaml {
         return new ConfigException(where + ": " + message);
     }
 
+    /** The text without comments and empty lines. It is printable ASCII that every YAML parser reads alike, and must never change. */
+    static String canonical(ClusterConfig config) {
+        return COMMENT.matcher(write(config)).replaceAll("$1");
+    }
+
     static String write(ClusterConfig config) {
-        // The text of a later epoch is what administrators sign, so all releases of a level must write it alike.
+        // Below level 8, administrators sign this text, so all releases must write it alike there.
         boolean isFormatLast = config.epoch().isFirst() || config.versions().has(Versions.Feature.REQUIRED_LAST_KEY);
         String format = "format: " + FORMAT + "\n";
         StringBuilder out = new StringBuilder();

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * A reconfiguration signed by administrators. It contains the entire next configuration, including its epoch, so it applies only
  * once and only to one cluster.
  *
- * @param configuration the next configuration in YAML
+ * @param configuration the next configuration in YAML. From level 8 on, replicas accept only the text that {@link #of} writes
  * @param signatures the signatures, keyed by each administrator's index in the current configuration
  */
 public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> signatures) {
@@ -178,6 +178,10 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         ClusterConfig next = NextConfigurations.parse(configuration);
         ClusterChange.requireSuccessor(inForce, next);
         Excerpt.requireTrue(inForce, next, configuration);
+        if (next.versions().has(Versions.Feature.CANONICAL_CHANGES)
+                && !next.versions().isOfLaterRelease()) {
+            requireCanonical(inForce); // A text that two parsers read differently is then refused with both.
+        }
         Recoveries expected = ClusterChange.recoveriesAfter(inForce, next.versions());
         if (isRecovery && next.versions().has(Versions.Feature.RECORDED_RECOVERIES)) {
             long ended = inForce.epoch().number();
@@ -310,6 +314,25 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
 
     /** Returns the text that administrators sign to go from {@code current} to {@code next}. */
     static Bytes textOf(ClusterConfig current, ClusterConfig next) {
-        return Excerpt.quotable(current, next);
+        return next.versions().has(Versions.Feature.CANONICAL_CHANGES)
+                ? canonicalText(current, next)
+                : Excerpt.quotable(current, next, next.toYaml());
+    }
+
+    private static Bytes canonicalText(ClusterConfig current, ClusterConfig next) {
+        return Excerpt.quotable(current, next, ClusterConfigYaml.canonical(next));
+    }
+
+    /**
+     * Throws a {@link ConfigException} unless the configuration in this reconfiguration or decision has a text that
+     * Quorate writes. What a signer is shown then cannot depend on a parser. For internal use only.
+     */
+    public void requireCanonical(ClusterConfig inForce) {
+        Bytes text = Decision.in(this).map(Decision::configuration).orElse(configuration);
+        ClusterConfig next = NextConfigurations.parse(text);
+        if (!text.equals(textOf(inForce, next)) && !text.equals(canonicalText(inForce, next))) {
+            throw new ConfigException(
+                    "the configuration's text was edited, or written by another program: make the change anew");
+        }
     }
 }

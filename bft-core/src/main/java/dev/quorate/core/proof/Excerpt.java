@@ -34,9 +34,9 @@ public final class Excerpt {
 
     private Excerpt() {}
 
-    /** The text of the next configuration, for administrators to sign. */
-    public static Bytes quotable(ClusterConfig inForce, ClusterConfig next) {
-        return Bytes.wrap((next.toYaml() + (applies(inForce) ? line(next) : "")).getBytes(UTF_8));
+    /** Ends the text of the next configuration with its line, for administrators to sign. */
+    public static Bytes quotable(ClusterConfig inForce, ClusterConfig next, String yaml) {
+        return Bytes.wrap((yaml + (applies(inForce) ? line(next) : "")).getBytes(UTF_8));
     }
 
     /** Throws an {@link IllegalArgumentException} if the text of {@code next} has a line with other signers. */

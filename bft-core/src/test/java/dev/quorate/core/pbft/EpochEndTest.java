@@ -31,7 +31,6 @@ import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
-import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
@@ -156,7 +155,7 @@ class EpochEndTest {
                         (Checkpoint) ((Effect.Broadcast) effect).message().message())
                 .findFirst()
                 .orElseThrow();
-        Bytes text = level < 5 ? bytes(next.toYaml()) : Excerpt.quotable(keys.config(), next);
+        Bytes text = SignedChange.of(keys.config(), next, List.of()).configuration();
         Digest configuration = Digest.sha256(text);
         assertThat(own.next()).contains(configuration);
 

@@ -199,7 +199,7 @@ class LevelsTest {
 
     private static List<String> signersLines() {
         ClusterConfig config = WireFixture.CONFIG.withVersions(LEVEL_5);
-        Bytes text = Excerpt.quotable(config, config);
+        Bytes text = Excerpt.quotable(config, config, config.toYaml());
         Bytes line = text.last(text.length() - config.toYaml().getBytes(StandardCharsets.UTF_8).length);
         return List.of(
                 "signers line: " + Digest.sha256(line).toHex(),

@@ -395,7 +395,7 @@ class SoftwareUsigTest {
         UsigContext context = context("unlocked", "synced");
         hmac.init(context, 0);
         try (Usig usig = hmac.open(context, Optional.empty())) {
-            Files.delete(context.directory().resolve("lock"));
+            Files.delete(context.directory().resolve("usig.lock"));
 
             assertThatThrownBy(usig::inspect).hasMessageContaining("a second process");
             assertThatThrownBy(() -> usig.createUi(MESSAGE)).hasMessageContaining("a second process");

@@ -16,6 +16,7 @@ import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -108,14 +109,16 @@ class UnknownLevelTest extends TestParts {
     }
 
     @Test
-    void aChangeThatOnlyMentionsTheLevelIsAccepted() {
+    void aChangeThatOnlyMentionsTheLevelIsJudgedWithoutAHalt() {
         String text = ClusterChange.of(keys.config()).next().toYaml();
-        assertThat(verdictOn(later.signed("#" + LEVEL.strip() + "\n" + text))).isEqualTo(Result.Outcome.OK);
+        assertRefused(later.signed("#" + LEVEL.strip() + "\n" + text));
     }
 
     @Test
     void aRaiseAfterAnotherChangeIsRefused() {
-        order(later.signed(ClusterChange.of(keys.config()).next().toYaml()));
+        SignedChange plain =
+                SignedChange.of(keys.config(), ClusterChange.of(keys.config()).next(), List.of());
+        order(later.signed(new String(plain.configuration().toArray(), StandardCharsets.UTF_8)));
         parts.execution.complete(new Event.Executed(seq(1), List.of()), View.ZERO);
 
         assertRefused(later.signed(later.text()));

@@ -7,7 +7,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.Decision;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.DurableWrite;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
@@ -97,8 +97,8 @@ public record ChangeFile(Path path) {
 
     /** What the change leads to. Compared with an older configuration, it could hide that it undoes a later change. */
     ClusterConfig next(SignedChange change, ClusterConfig inForce) {
-        ClusterConfig next = successor(change, inForce);
         requireGenuine(change, inForce);
+        ClusterConfig next = successor(change, inForce);
         // Replicas accept both of these, but no command makes them, and a signer would not see them.
         if (next.versions().isOfLaterRelease()) {
             throw CliException.mistake(
@@ -133,7 +133,7 @@ public record ChangeFile(Path path) {
         }
         requireGenuine(there, inForce);
         SignedChange all = there.with(signed);
-        PrivateFiles.giveToFolderOwner(Files.write(path, all.encode().toArray()));
+        DurableWrite.FOLDER_FILE.replace(path, all.encode().toArray());
         return all;
     }
 }
