@@ -53,6 +53,7 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaDown"}', value: 1}
       - expr: *firing
         eval_time: 25h
         exp_samples:
@@ -150,11 +151,12 @@ tests:
       - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="c"}', values: 0x20}
       - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="d"}', values: 0+1x20}
       - {series: 'quorate_faulty_replicas{job="quorate", instance="d", copy="1"}', values: 3x20}
+      - {series: 'up{job="quorate", instance="d", copy="1"}', values: 1x20}
     promql_expr_test:
       - expr: *firing
         eval_time: 10m
         exp_samples:
-          - {labels: '{alertname="QuorateReplicaNotReady", instance="d"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="d"}', value: 2}
 
   - name: two witnesses are believed
     interval: 1m
@@ -198,6 +200,104 @@ tests:
           - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
           - {labels: '{alertname="QuorateFaultyReplica"}', value: 1}
           - {labels: '{alertname="QuorateCheckpointsStall"}', value: 1}
+
+  - name: a firm's own replica sees one peer fail, and then another
+    interval: 1m
+    input_series:
+      - *up-a
+      - *quorum-a
+      - *replicas-a
+      - *tolerated-faults-a
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 1x17 0x2}
+      - {series: 'quorate_working_peers{job="quorate", instance="a"}', values: 3x9 2x7 1x2}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 17m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
+      - expr: *firing
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+
+  - name: a firm's own replica catches up with a working cluster, which then stalls
+    interval: 1m
+    input_series:
+      - *up-a
+      - *quorum-a
+      - *replicas-a
+      - *tolerated-faults-a
+      - {series: 'quorate_ready{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_working_peers{job="quorate", instance="a"}', values: 3x20}
+      - {series: 'quorate_health{job="quorate", instance="a", state="catching-up"}', values: 1x9 0x10}
+      - {series: 'quorate_health{job="quorate", instance="a", state="stalled"}', values: 0x9 1x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="a"}', value: 1}
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicaNotReady", instance="a"}', value: 1}
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
+
+  - name: a firm's own replica is witness enough
+    interval: 1m
+    input_series:
+      - *up-a
+      - *quorum-a
+      - *replicas-a
+      - *tolerated-faults-a
+      - *ready-a
+      - {series: 'quorate_faulty_replicas{job="quorate", instance="a"}', values: 1x20}
+      - {series: 'quorate_checkpoint_stalls_total{job="quorate", instance="a"}', values: 0+1x20}
+      - {series: 'quorate_primaries_rotating{job="quorate", instance="a"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorateFaultyReplica"}', value: 1}
+          - {labels: '{alertname="QuorateCheckpointsStall"}', value: 1}
+          - {labels: '{alertname="QuoratePrimaryKeepsChanging"}', value: 1}
+
+  - name: one of a firm's two replicas is down
+    interval: 1m
+    input_series:
+      - *up-a
+      - *quorum-a
+      - *replicas-a
+      - *tolerated-faults-a
+      - *ready-a
+      - {series: 'quorate_working_peers{job="quorate", instance="a"}', values: 2x20}
+      - {series: 'up{job="quorate", instance="b"}', values: 0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterDegraded"}', value: 1}
+          - {labels: '{alertname="QuorateReplicaDown", instance="b"}', value: 1}
+
+  - name: the only replica that answers cannot vouch for three that are down
+    interval: 1m
+    input_series:
+      - *up-a
+      - *quorum-a
+      - *replicas-a
+      - *tolerated-faults-a
+      - *ready-a
+      - {series: 'up{job="quorate", instance="b"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="c"}', values: 0x20}
+      - {series: 'up{job="quorate", instance="d"}', values: 0x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="QuorateClusterUnavailable"}', value: 1}
 
   - name: two replicas see the primary change again and again
     interval: 1m

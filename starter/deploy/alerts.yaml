@@ -2,22 +2,39 @@
 # A job with "gateway" in its name is not taken for replicas.
 # Check them with: promtool test rules alerts-test.yaml
 #
+# The rules work with any number of a cluster's replicas, even one, because each replica reports on its peers.
 # Up to f replicas may export anything. So a rule about the cluster counts each instance once, takes the median of what the
-# replicas say about the configuration, and needs more than f witnesses. A Byzantine replica can raise alerts only about itself.
+# replicas say, and needs more than f witnesses. If you scrape at least 2f+1, a Byzantine one can raise alerts only about itself.
 groups:
-  - name: quorate-cluster
+  - name: quorate
     rules:
+      # f+1, or all replicas that answer if those are fewer.
+      - record: quorate:witnesses
+        expr: |
+          count by (job) (up == 1) <= quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+          or quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults)) + 1
+
+      # 1 if a replica is ready, or has trouble of its own while a quorum of its peers works.
+      - record: quorate:sees_quorum
+        expr: |
+          max by (job, instance) (
+            quorate_ready
+            or quorate_health{state=~"catching-up|rejoining|repairing|wrong-clock|no-signer"} and on (job, instance) quorate_working_peers >= quorate_quorum
+          ) == bool 1
+
+      # The cluster
+
       - alert: QuorateClusterUnavailable
         # With service discovery, a target that is gone has no series at all.
         expr: |
           (group by (job) (max_over_time(up{job=~"quorate.*", job!~".*gateway.*"}[1d])) or absent_over_time(up{job=~"quorate.*", job!~".*gateway.*"}[1d]))
-          unless
-          count by (job) (max by (job, instance) (quorate_ready) == 1)
-            >= quantile by (job) (0.5, max by (job, instance) (quorate_quorum))
+            unless quantile by (job) (0.5, max by (job, instance) (quorate:sees_quorum)) == 1
+          or count by (job) (group by (job, instance) (up) unless on (job, instance) quorate_ready == 1)
+            > quantile by (job) (0.5, max by (job, instance) (quorate_replicas - quorate_quorum))
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Less than a quorum of {{ $labels.job }} is ready, so it serves no requests"
+          summary: "{{ $labels.job }} serves no requests, or none of the scraped replicas can tell"
           description: "Run the status command, and bring back the replicas that are not ready. Do not stop any others."
 
       - alert: QuorateClusterDegraded
@@ -25,17 +42,16 @@ groups:
           count by (job) (
             min by (job, instance) (quorate_working_peers)
               < on (job) group_left () (quantile by (job) (0.5, max by (job, instance) (quorate_replicas)) - 1)
-          ) > clamp_max(quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults)), 1)
+          ) >= clamp_max(quorate:witnesses, 2)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Several replicas of {{ $labels.job }} lack a working peer, so it tolerates fewer faults"
+          summary: "A replica or a link of {{ $labels.job }} does not work, so it tolerates fewer faults"
           description: "The status command names the peer. Check its machine and its network."
 
       - alert: QuorateFaultyReplica
         expr: |
-          count by (job) (max by (job, instance) (quorate_faulty_replicas) > 0)
-            > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+          count by (job) (max by (job, instance) (quorate_faulty_replicas) > 0) >= quorate:witnesses
         labels: {severity: critical}
         annotations:
           summary: "A replica of {{ $labels.job }} was detected misbehaving"
@@ -43,8 +59,7 @@ groups:
 
       - alert: QuorateCheckpointsStall
         expr: |
-          count by (job) (max by (job, instance) (increase(quorate_checkpoint_stalls_total[10m])) > 0)
-            > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+          count by (job) (max by (job, instance) (increase(quorate_checkpoint_stalls_total[10m])) > 0) >= quorate:witnesses
         labels: {severity: critical}
         annotations:
           summary: "Checkpoints of {{ $labels.job }} are not becoming stable"
@@ -57,21 +72,24 @@ groups:
             max by (job, instance) (increase(quorate_view_changes_total[10m]))
               > on (job) group_left () (3 * quantile by (job) (0.5, max by (job, instance) (quorate_replicas)))
             or max by (job, instance) (avg_over_time(quorate_primaries_rotating[10m])) > 0.8
-          ) > quantile by (job) (0.5, max by (job, instance) (quorate_tolerated_faults))
+          ) >= quorate:witnesses
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The primary of {{ $labels.job }} keeps changing"
           description: "The replicas' logs give the reason. If clients complain under every primary, reduce the load or raise clientRetryMillis."
 
-  - name: quorate-replica
-    rules:
+      # Each replica
+
       - alert: QuorateReplicaDown
-        expr: up{job=~"quorate.*", job!~".*gateway.*"} == 0
+        # A pod that has no address, such as a pending one, is no target.
+        expr: |
+          up{job=~"quorate.*", job!~".*gateway.*"} == 0
+          or group by (job) (max_over_time(up{job=~"quorate.*", job!~".*gateway.*"}[1d])) unless group by (job) (up)
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ or $labels.instance $labels.job }} does not answer"
           description: "Read the end of its log, and start it again."
 
       - alert: QuorateReplicaNotReady

@@ -3,10 +3,12 @@
 #   kubectl create configmap seats-2 --from-file=cluster.yaml
 #   kubectl create secret generic seats-2 --from-file=replica-2.key
 #   kubectl create secret generic seats-2-first-start --from-literal=new=true
-#   sed -e s/NUMBER/2/g -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes.yaml | kubectl apply -f -
-#   kubectl wait --for=condition=Ready --timeout=1h pod/seats-2-0 && kubectl delete secret seats-2-first-start
+#   sed -e s/NUMBER/2/g -e s/AVAILABLE/3/ -e s/VOLUME/data/ -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes.yaml | kubectl apply -f -
+#   kubectl wait --for=create pod/seats-2-0
+#   kubectl wait --for=condition=Initialized --timeout=1h pod/seats-2-0 && kubectl delete secret seats-2-first-start
 #
 # Add each of your service's *.properties to the first command. With MinBFT, add --from-file=usig-2 to the third.
+# The 3 is n - f of the whole cluster, however few of its replicas you run.
 # The last command matters: a replica that later loses its disk must not take itself for a new one.
 # Quorate's docs/operate/deploying.md explains addresses, updates, new keys and restores.
 apiVersion: v1
@@ -28,9 +30,9 @@ kind: PodDisruptionBudget
 metadata:
   name: seats
 spec:
-  # The number of replicas in this namespace, minus f. Four replicas tolerate one.
+  # n - f of the whole cluster. Kubernetes cannot see the replicas that run elsewhere, so they count as down.
   # Not maxUnavailable: that counts only the pods that exist.
-  minAvailable: 3
+  minAvailable: AVAILABLE
   selector:
     matchLabels: {app: seats}
 ---
@@ -92,6 +94,12 @@ spec:
             - -ec
             - |
               umask 077
+              if [ -e /first-start/new ] && [ -e /data/given/first-start ] &&
+                [ "$(sha256sum </config/cluster.yaml)" != "$(cat /data/given/cluster.yaml)" ]; then
+                echo "This volume was started with another cluster.yaml. For a new or restored cluster, give the volume a new name."
+                echo "If the cluster is the same, delete the Secret of the first start."
+                exit 1
+              fi
               # The replica updates its configuration and its key. So each version of a given file is installed only once.
               mkdir -p /data/given
               for file in /config/* /keys/*; do
@@ -135,7 +143,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            - {name: data, mountPath: /data}
+            - {name: VOLUME, mountPath: /data}
             - {name: config, mountPath: /config}
             - {name: keys, mountPath: /keys}
             - {name: first-start, mountPath: /first-start}
@@ -163,7 +171,7 @@ spec:
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            - {name: data, mountPath: /data}
+            - {name: VOLUME, mountPath: /data}
             # RocksDB's native library is unpacked there.
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -177,7 +185,8 @@ spec:
           emptyDir: {}
   volumeClaimTemplates:
     - metadata:
-        name: data
+        # Begins the name of the claim. A restored cluster needs a new one.
+        name: VOLUME
       spec:
         accessModes: [ReadWriteOnce]
         resources:

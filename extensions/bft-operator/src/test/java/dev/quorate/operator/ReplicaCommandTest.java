@@ -86,7 +86,7 @@ class ReplicaCommandTest {
 
             assertThat(run("replica", dir.toString(), "9")).isEqualTo(2);
             assertThat(run("replica", dir.toString(), "--http", "" + taken.getLocalPort()))
-                    .isEqualTo(2);
+                    .isEqualTo(1);
             assertThat(run("replica")).isEqualTo(2);
             assertThat(run("replica", dir.toString())).isEqualTo(1);
         }

@@ -43,7 +43,7 @@ final class ControlPlane implements AutoCloseable {
                 + " --service-account-key-file accounts.key --service-account-signing-key-file accounts.key");
         Patience.eventually().until(() -> succeeds("get", "--raw", "/readyz"));
         launch("kube-controller-manager --kubeconfig config --secure-port 0 --leader-elect=false"
-                + " --controllers statefulset,disruption,serviceaccount,resourcequota");
+                + " --controllers statefulset,disruption,garbagecollector,serviceaccount,resourcequota");
     }
 
     private void writeCredentials(int port) throws Exception {
@@ -81,6 +81,12 @@ final class ControlPlane implements AutoCloseable {
     /** Returns what it prints. It has to succeed. */
     String kubectl(String... arguments) throws IOException {
         return Programs.run(command(arguments));
+    }
+
+    /** Starts commands in a shell, whose kubectl talks to this server. The first that fails ends it. */
+    ProcessBuilder shell(List<String> commands) {
+        String kubectl = "kubectl() { command kubectl --kubeconfig config --cache-dir cache \"$@\"; }\n";
+        return here(List.of("sh", "-ec", kubectl + String.join("\n", commands)));
     }
 
     boolean succeeds(String... arguments) throws IOException, InterruptedException {

@@ -56,10 +56,19 @@ final class DeployFiles {
 
     /** The manifest of one replica, with the replacements that its header names. */
     static String manifest(int replica) {
-        return read("kubernetes.yaml").replace("NUMBER", "" + replica).replace("IMAGE", IMAGE);
+        return read("kubernetes.yaml")
+                .replace("NUMBER", "" + replica)
+                .replace("AVAILABLE", "3")
+                .replace("VOLUME", "data")
+                .replace("IMAGE", IMAGE);
     }
 
-    /** The object of that kind in it. */
+    /** The commands in a file's header. */
+    static List<String> header(String file) {
+        return valuesOf("#   ", file);
+    }
+
+    /** The object of that kind in a replica's manifest. */
     static Node kubernetes(String kind, int replica) {
         for (Object document : yaml().loadAllFromString(manifest(replica))) {
             if (new Node(document).at("kind").text().equals(kind)) {

@@ -48,6 +48,17 @@ class DeployFilesTest {
     }
 
     @Test
+    void theGuideHasTheCommandsOfTheManifests() {
+        String guide = Pages.text("docs/operate/deploying.md");
+
+        assertThat(guide).contains(String.join("\n", DeployFiles.header("kubernetes.yaml")));
+        assertThat(guide.lines())
+                .containsAll(DeployFiles.header("kubernetes-tools.yaml").stream()
+                        .filter(command -> !command.endsWith("verify /data"))
+                        .toList());
+    }
+
+    @Test
     void aPodSeesOnlyTheSecretsOfItsOwnReplica() {
         assertThat(kubernetes("StatefulSet", 2).at("spec.replicas").text()).isEqualTo("1");
         assertThat(pod(2).at("volumes").items().stream()

@@ -1,6 +1,7 @@
 package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parties found a cluster of the starter, and each runs its replica with another deploy file, as the guide to deploying says. */
@@ -113,10 +116,12 @@ class DeployedClusterTest {
         compose.run("client", "12A", "ann");
         String backup = dir.resolve("seats.backup").toString();
         assertThat(operator("backup", "/data", backup)).contains("Wrote and verified");
+        compose.run("client", "12B", "bob");
         compose.close();
+        followInContainer(compose, dir, "seats() ", "seats backup /data");
 
         Path old = Files.move(compose.data(), dir.resolve("old"));
-        operator("restore", "/data", backup, "--from", old.toString());
+        operator("restore", "/data", backup, dir.resolve("ann.backup").toString(), "--from", old.toString());
         Hosts.Pod pod = new Hosts.Pod(0, compose.data(), jar);
         hosts.add(pod);
         pod.install();
@@ -128,36 +133,70 @@ class DeployedClusterTest {
         new Thread(started).start();
         Patience.eventually().until(() -> Files.exists(pod.data().resolve("given/" + pod.key())));
         assertThat(started).as("it waits for the store").isNotDone();
-        String upload = Sources.read(Sources.ROOT.resolve("docs/operate/deploying.md"))
-                .lines()
-                .filter(line -> line.startsWith("tar -c"))
-                .findFirst()
-                .orElseThrow()
-                .replace("store-2", "store-0")
-                .replaceAll("kubectl .* -- ", "");
-        Programs.run(pod.local(List.of("sh", "-c", upload)).directory(pod.party.toFile()));
+        followInContainer(pod, pod.party, "tar -cf - store-2");
         started.get();
         pod.awaitReady();
-        assertThat(compose.run("client")).endsWith("12A ann");
+        assertThat(compose.run("client")).contains("12A ann", "12B bob");
         assertThat(operator("restore", "--help")).contains("Usage: seats restore");
     }
 
+    /** Runs the guide's commands that begin like this, for replica 0. What they ask of a container happens on the host. */
+    private static void followInContainer(Host host, Path folder, String... beginnings) throws IOException {
+        List<String> commands = Pages.text("docs/operate/deploying.md")
+                .lines()
+                .map(String::strip)
+                .filter(line -> Stream.of(beginnings).anyMatch(line::startsWith))
+                .map(line -> line.replace("store-2", "store-0").replaceAll("kubectl .* -- ", ""))
+                .toList();
+        assertThat(commands).hasSameSizeAs(beginnings);
+        Programs.run(
+                host.local(List.of("sh", "-c", String.join("\n", commands))).directory(folder.toFile()));
+    }
+
     @Test
-    void aPortInUseIsReportedOnceAndNotRetried() throws Exception {
+    void aRestoredClusterLeavesTheOldVolumeAlone() throws Exception {
+        Hosts.Pod pod = new Hosts.Pod(0, Files.createDirectory(party(0)), jar);
+        Files.writeString(pod.party.resolve("cluster.yaml"), "old");
+        Files.writeString(pod.party.resolve(pod.key()), "old");
+        pod.install();
+        pod.prepare();
+        for (String file : List.of("cluster.yaml", pod.key())) {
+            Files.writeString(pod.party.resolve(file), "new");
+            pod.give(file);
+        }
+
+        assertThatThrownBy(pod::prepare).hasMessageContaining("give the volume a new name");
+        assertThat(pod.data().resolve("cluster.yaml")).hasContent("old");
+        assertThat(pod.data().resolve(pod.key())).hasContent("old");
+
+        Files.delete(pod.root.resolve("first-start/new"));
+        pod.prepare();
+        assertThat(pod.data().resolve("cluster.yaml")).as("an ordinary update").hasContent("new");
+    }
+
+    /** A VPN or a name server may come up after the unit. */
+    @ParameterizedTest
+    @CsvSource({
+        "replica, seats@.service, 127.0.0.1", "replica, seats@.service, late.invalid",
+        "gateway, seats-gateway.service, 127.0.0.1", "gateway, seats-gateway.service, late.invalid"
+    })
+    void anAddressThatIsNotAvailableIsReportedAndRetried(String command, String unit, String host) throws Exception {
+        String data = dir.resolve("data").toString();
+        Programs.run(Programs.java(
+                jar.toString(), "com.example.seats.NewCluster", List.of(), data, "pbft", Ports.address()));
+        List<String> noNames = List.of("-Djdk.net.hosts.file=" + Files.createFile(dir.resolve("hosts")));
         try (ServerSocket taken = Ports.listen()) {
-            Process server = new ProcessBuilder(
-                            Programs.JAVA,
-                            "-jar",
-                            jar.toString(),
-                            dir.toString(),
-                            "0",
-                            "127.0.0.1",
-                            "" + taken.getLocalPort())
-                    .redirectError(dir.resolve("log").toFile())
+            String address = host + ":" + taken.getLocalPort();
+            Process server = Programs.java(
+                            jar.toString(), "com.example.seats.Operator", noNames, command, data, "--http", address)
+                    .redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("log").toFile())
                     .start();
-            assertThat(DeployFiles.unit("RestartPreventExitStatus")).containsExactly("" + server.waitFor());
+
+            assertThat(server.waitFor()).isOne();
+            assertThat(DeployFiles.valuesOf("RestartPreventExitStatus=", unit)).containsExactly("2");
             assertThat(Sources.read(dir.resolve("log")))
-                    .contains(":" + taken.getLocalPort(), "choose a free port")
+                    .contains("cannot listen at " + address)
                     .doesNotContain("\tat ");
         }
     }

@@ -30,12 +30,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
@@ -152,6 +154,55 @@ class MonitoringFilesTest {
                 "check",
                 "rules",
                 Files.writeString(dir.resolve("rules.yaml"), file).toString());
+    }
+
+    /** Each scraped replica of four is given as its health and its working peers, or as {@code down}. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ready 3                                 | 2 | 4
+        ready 2                                 | 1 | 3
+        catching-up 3                           | 1 | 3
+        no-quorum 1                             | 0 | 1
+        stalled 3                               | 0 | 3
+        down                                    | 0 | 0
+        ready 2, down                           | 1 | 3
+        ready 3, ready 3, ready 3, ready 3      | 2 | 4
+        ready 3, ready 3, ready 3, ready 0      | 2 | 4
+        ready 3, ready 3, ready 3, stalled 3    | 1 | 4
+        ready 2, ready 2, ready 2, down         | 1 | 3
+        no-quorum 1, no-quorum 1, ready 3, down | 0 | 1
+        ready 3, down, down, down               | 0 | 4
+        """)
+    void theDashboardJudgesTheClusterByAnyNumberOfReplicas(String scraped, int state, int working, @TempDir Path dir)
+            throws IOException, InterruptedException {
+        List<Map<String, String>> series = new ArrayList<>();
+        for (String replica : scraped.split(", ", -1)) {
+            String[] words = replica.split(" ", -1);
+            String labels = "{job=\"$job\", instance=\"" + series.size() + "\"";
+            BiConsumer<String, Object> add =
+                    (name, value) -> series.add(Map.of("series", name + "}", "values", "" + value));
+            add.accept("up" + labels, words.length - 1);
+            if (words.length > 1) {
+                add.accept("quorate_ready" + labels, words[0].equals("ready") ? 1 : 0);
+                add.accept("quorate_health" + labels + ", state=\"" + words[0] + "\"", 1);
+                add.accept("quorate_working_peers" + labels, words[1]);
+                add.accept("quorate_replicas" + labels, 4);
+                add.accept("quorate_quorum" + labels, 3);
+            }
+        }
+        ObjectMapper json = new ObjectMapper();
+        JsonNode panels = json.readTree(Pages.text(GRAFANA)).get("panels");
+        List<?> checks = List.of(shows(panels.get(0), state), shows(panels.get(1), working));
+        Map<String, ?> test = Map.of("interval", "1m", "input_series", series, "promql_expr_test", checks);
+        Path file = dir.resolve("test.yaml");
+        json.writeValue(file.toFile(), Map.of("tests", List.of(test)));
+
+        promtool("test", "rules", file.toString());
+    }
+
+    private static Map<String, ?> shows(JsonNode panel, int value) {
+        return Map.of(
+                "expr", panel.at("/targets/0/expr"), "exp_samples", List.of(Map.of("labels", "{}", "value", value)));
     }
 
     private static void promtool(String... arguments) throws IOException, InterruptedException {

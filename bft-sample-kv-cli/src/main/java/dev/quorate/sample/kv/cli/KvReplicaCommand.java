@@ -17,6 +17,7 @@ import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.BindException;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,7 +59,10 @@ final class KvReplicaCommand extends ReplicaCommand {
     protected CliException cannotStart(IOException e) {
         if (e instanceof StoreException store && store.reason() == StoreException.Reason.FAILED) {
             return super.cannotStart(e);
-        } else if (e instanceof StoreException || e instanceof UsigStateException || e instanceof FileSystemException) {
+        } else if (e instanceof StoreException
+                || e instanceof UsigStateException
+                || e instanceof BindException
+                || e instanceof FileSystemException) {
             return CliException.mistake(PrivateFiles.explain(e), e);
         }
         String advice = " (does it run already, or another cluster? 'kv init --base-port' makes one with other ports)";

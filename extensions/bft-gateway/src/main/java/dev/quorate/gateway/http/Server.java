@@ -3,6 +3,7 @@ package dev.quorate.gateway.http;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ConfigException;
 import dev.quorate.gateway.api.Api;
+import dev.quorate.operator.cli.CliException;
 import dev.quorate.transport.channel.QuietSockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -39,7 +40,8 @@ public final class Server implements AutoCloseable {
      * Begins to listen. The server owns the capacity from now on.
      *
      * @param local the client's view for local reads, if it has one
-     * @throws ConfigException if the address needs TLS, or is not available
+     * @throws ConfigException if the address needs TLS
+     * @throws CliException if it is not available, which may pass
      */
     public Server(
             InetSocketAddress address,
@@ -50,7 +52,7 @@ public final class Server implements AutoCloseable {
             Guard guard,
             Capacity capacity) {
         String shown = NetUtil.toSocketAddressString(address);
-        if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
+        if (tls.isEmpty() && !address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
             throw new ConfigException("other machines could read the token at " + shown
                     + ": give --tls-cert and --tls-key, or listen on loopback");
         }
@@ -73,9 +75,11 @@ public final class Server implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             stopThreads();
-            throw new ConfigException(
-                    "cannot listen at " + shown + " (" + bound.cause().getMessage()
-                            + "): choose another port or address with --http",
+            throw CliException.failure(
+                    "cannot listen at " + shown + " ("
+                            + (address.isUnresolved()
+                                    ? "unknown host"
+                                    : bound.cause().getMessage()) + "): choose another port or address with --http",
                     bound.cause());
         }
         this.listener = bound.channel();

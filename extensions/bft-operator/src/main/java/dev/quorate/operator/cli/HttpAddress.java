@@ -19,19 +19,16 @@ public final class HttpAddress implements ITypeConverter<InetSocketAddress> {
     @Override
     public InetSocketAddress convert(String value) {
         try {
-            InetSocketAddress address = value.contains(":")
+            return value.contains(":")
                     ? resolve(Address.parse(value))
                     : new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(value));
-            if (!address.isUnresolved()) {
-                return address;
-            }
         } catch (IllegalArgumentException e) {
-            // Explained below.
+            throw new TypeConversionException("'" + value
+                    + "' is not a port, or an address of this machine and a port, such as 10.0.0.7:9464 or [::]:9464");
         }
-        throw new TypeConversionException("'" + value
-                + "' is not a port, or an address of this machine and a port, such as 10.0.0.7:9464 or [::]:9464");
     }
 
+    /** An unknown host stays unresolved, and fails like a taken port: the name server may be back at the next start. */
     private static InetSocketAddress resolve(Address address) {
         return new InetSocketAddress(address.host(), address.port());
     }

@@ -125,7 +125,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
     @Override
     public Integer call() throws IOException, InterruptedException {
         // Probes get their answer during a long recovery, too.
-        Optional<ReplicaEndpoint> endpoint = Optional.ofNullable(http).map(ReplicaCommand::listen);
+        Optional<ReplicaEndpoint> endpoint = Optional.ofNullable(http).map(this::listen);
         try {
             if (fingerprint != null) {
                 if (!bootstrap && new Party(choice.path()).needsBootstrap()) {
@@ -161,7 +161,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
         }
     }
 
-    /** Ends the command if the replica cannot open its store, its USIG or its port. Each may be available again later. */
+    /** Ends the command if the replica cannot open its store, its USIG or its ports. Each may be available again later. */
     protected CliException cannotStart(IOException e) {
         return CliException.failure(PrivateFiles.explain(e), e);
     }
@@ -172,11 +172,11 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
     /** Called in the shutdown hook, after the replica has been closed. */
     protected void onShutdown() {}
 
-    private static ReplicaEndpoint listen(InetSocketAddress address) {
+    private ReplicaEndpoint listen(InetSocketAddress address) {
         try {
             return ReplicaEndpoint.start(address);
         } catch (IOException e) {
-            throw CliException.mistake(e.getMessage(), e);
+            throw cannotStart(e);
         }
     }
 
