@@ -27,11 +27,11 @@ final class CasCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Parameters(
-            index = "2",
-            paramLabel = "VALUE",
-            description = "The new value. Put -- before a value that begins with -.")
+    @Parameters(index = "2", arity = "0..1", paramLabel = "VALUE", description = NewValue.DESCRIPTION)
     private String value;
+
+    @Mixin
+    private NewValue newValue;
 
     @ArgGroup(multiplicity = "1")
     private Condition condition;
@@ -48,7 +48,7 @@ final class CasCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
-        Bytes update = client.parse(value);
+        Bytes update = newValue.get(value, client);
         Optional<Bytes> expected = condition.absent ? Optional.empty() : Optional.of(client.parse(condition.expected));
         if (!receipt.call(client, kv -> kv.compareAndSet(keyBytes, expected, update))) {
             throw CliException.notThere(

@@ -112,7 +112,8 @@ final class ClientOptions {
             }
         }
         if (text.indexOf('\uFFFD') >= 0) {
-            throw CliException.mistake("an argument is not valid text in this locale; give its bytes with --hex");
+            throw CliException.mistake(
+                    "an argument has the character U+FFFD, or is not valid text in this locale; give its bytes with --hex");
         }
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -18,16 +18,16 @@ final class PutCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
     private String key;
 
-    @Parameters(
-            index = "2",
-            paramLabel = "VALUE",
-            description = "The new value. Put -- before a value that begins with -.")
+    @Parameters(index = "2", arity = "0..1", paramLabel = "VALUE", description = NewValue.DESCRIPTION)
     private String value;
+
+    @Mixin
+    private NewValue newValue;
 
     @Override
     public Integer call() throws Exception {
         Bytes keyBytes = client.parse(key);
-        Bytes valueBytes = client.parse(value);
+        Bytes valueBytes = newValue.get(value, client);
         receipt.call(client, kv -> kv.put(keyBytes, valueBytes));
         return 0;
     }

@@ -50,13 +50,25 @@ final class ScanCommand implements Callable<Integer> {
             description = "Stop before this key (default: scan to the end).")
     private String to;
 
+    @Option(names = "--prefix", description = "List only the keys that begin with FROM.")
+    private boolean prefix;
+
     @Option(names = "--limit", paramLabel = "N", description = "List only the first N entries (default: all).")
     private Integer limit;
 
     @Override
     public Integer call() throws Exception {
+        if (prefix && (from == null || to != null)) {
+            throw CliException.mistake(from == null ? "--prefix needs a key" : "give --prefix or TO, not both");
+        }
         Bytes first = from == null ? Bytes.EMPTY : client.parse(from);
-        Optional<Bytes> end = Optional.ofNullable(to).map(client::parse);
+        if (prefix && first.length() > KvLimits.MAX_KEY_BYTES) {
+            throw CliException.mistake(
+                    "the prefix is too long: a key has at most " + KvLimits.MAX_KEY_BYTES + " bytes");
+        }
+        Optional<Bytes> end = prefix
+                ? KeyRange.withPrefix(first).to()
+                : Optional.ofNullable(to).map(client::parse);
         if (limit != null && limit < 1) {
             throw CliException.mistake("--limit must be at least 1, not " + limit);
         }

@@ -2,7 +2,9 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,9 @@ final class Shell {
                 new IFactory() {
                     @Override
                     public <K> K create(Class<K> type) throws Exception {
+                        if (type == NewValue.class) {
+                            return type.cast(new NewValue(false));
+                        }
                         return type == ClientKey.class
                                 ? type.cast(new ClientKey(connection))
                                 : CommandLine.defaultFactory().create(type);
@@ -57,37 +62,57 @@ final class Shell {
                 known);
     }
 
-    /** Runs one line, and returns its exit code: that of the line before if it is empty. */
-    int run(String line) {
+    /**
+     * Runs commands up to the first that is invalid, because what follows it may be part of a value.
+     *
+     * @param namesLines whether errors say where they are
+     * @return the exit code of the last command, or if that succeeded, of the first that failed
+     */
+    int run(ShellWords commands, boolean namesLines) throws IOException {
+        int firstFailure = 0;
+        exitCode = 0;
+        while (exitCode != CliException.MISTAKE && runNext(commands)) {
+            if (exitCode == CliException.FAILURE || exitCode == CliException.MISTAKE) {
+                firstFailure = exitCode;
+                if (namesLines) {
+                    say((exitCode == CliException.MISTAKE ? "stopped at line " : "failed at line ") + commands.line());
+                }
+            }
+        }
+        return exitCode == 0 ? firstFailure : exitCode;
+    }
+
+    /** Returns false if there are no more commands. */
+    private boolean runNext(ShellWords commands) throws IOException {
         try {
-            List<String> words = new ArrayList<>(ShellWords.split(line));
-            if (!words.isEmpty() && words.get(0).equals("kv")) {
-                words.remove(0); // A habit, and how error messages name commands.
+            List<String> words = commands.next();
+            // A habit, and how error messages name commands.
+            int first = words.size() > 1 && words.get(0).equals("kv") ? 1 : 0;
+            isOver = words.size() > first && words.get(first).equals("exit");
+            if (words.isEmpty() || isOver) {
+                return false;
             }
-            if (!words.isEmpty()) {
-                exitCode = run(words.remove(0), words);
-                wrongAnswers.warn(parent.getCommandSpec(), connection.bft());
-            }
+            exitCode = run(words.get(first), words.subList(first + 1, words.size()));
+            wrongAnswers.warn(parent.getCommandSpec(), connection.bft());
         } catch (CliException e) {
-            parent.getErr().println("kv: " + e.getMessage());
+            say(e.getMessage());
             exitCode = e.exitCode();
         }
-        return exitCode;
+        return true;
+    }
+
+    private void say(String message) {
+        parent.getErr().println("kv: " + message);
     }
 
     private int run(String command, List<String> rest) {
-        if (command.equals("exit")) {
-            isOver = true;
-            return exitCode;
-        }
-        if (command.equals("help") || command.startsWith("-")) {
+        if (Set.of("help", "--help", "-h").contains(command)) {
             return commands().execute("--help");
         }
-        List<String> args = new ArrayList<>();
-        args.add(command);
-        if (COMMANDS.contains(command)) {
-            args.addAll(List.of("--client", String.valueOf(client), folder.toString()));
+        if (!COMMANDS.contains(command)) {
+            throw CliException.mistake("there is no command '" + Text.escape(command) + "'; 'help' lists them");
         }
+        List<String> args = new ArrayList<>(List.of(command, "--client", String.valueOf(client), folder.toString()));
         args.addAll(rest);
         return commands().execute(args.toArray(String[]::new));
     }

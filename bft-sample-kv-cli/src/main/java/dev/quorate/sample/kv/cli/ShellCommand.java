@@ -2,7 +2,6 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
@@ -10,6 +9,7 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.StringReader;
 import java.util.concurrent.Callable;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -17,6 +17,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +31,10 @@ import picocli.CommandLine.Spec;
                     + " morning\"'.",
             "The arrow keys recall earlier lines, and Tab completes commands,"
                     + " options and keys. 'help' lists the commands, and 'exit' quits.",
-            "Input may also come from a file or a pipe. The exit code is that of the last command, or of the first that failed."
+            "Quoted values may span lines. Within single quotes, everything stays as it is. Elsewhere, a backslash"
+                    + " escapes a backslash, a quote or a blank, where that has a meaning, and is otherwise kept.",
+            "A script from a file or a pipe stops at its first invalid command, with exit code 2. Otherwise the"
+                    + " exit code is that of the last command, or of the first that failed."
         })
 final class ShellCommand implements Callable<Integer> {
     private static final String PROMPT = "kv> ";
@@ -52,13 +56,13 @@ final class ShellCommand implements Callable<Integer> {
             Shell shell =
                     new Shell(key.path(), key.client(config), new ClientKey.Shared(config, bft), spec.commandLine());
             return terminal.getType().startsWith(Terminal.TYPE_DUMB)
-                    ? runScript(shell)
+                    ? shell.run(new ShellWords(new BufferedReader(new YamlUnicodeReader(System.in))), true)
                     : runDialogue(shell, terminal, new KvClient(bft));
         }
     }
 
     /** Until the user leaves. */
-    static int runDialogue(Shell shell, Terminal terminal, KvClient kv) {
+    static int runDialogue(Shell shell, Terminal terminal, KvClient kv) throws IOException {
         // Earlier lines are not kept in a file: values may be secrets.
         LineReader reader = LineReaderBuilder.builder()
                 .terminal(terminal)
@@ -67,11 +71,11 @@ final class ShellCommand implements Callable<Integer> {
                 .build();
         while (!shell.isOver()) {
             try {
-                for (String line : ShellWords.lines(reader.readLine(PROMPT))) {
-                    if (!shell.isOver()) {
-                        shell.run(line);
-                    }
+                String typed = reader.readLine(PROMPT);
+                while (endsInQuotes(typed)) {
+                    typed += "\n" + reader.readLine("> ");
                 }
+                shell.run(new ShellWords(new StringReader(typed)), typed.contains("\n"));
             } catch (UserInterruptException e) {
                 // Ctrl-C abandons the line.
             } catch (EndOfFileException e) {
@@ -81,16 +85,15 @@ final class ShellCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static int runScript(Shell shell) throws IOException {
-        int exitCode = 0;
-        int firstFailure = 0;
-        BufferedReader input = TextFiles.reader(System.in);
-        for (String line = input.readLine(); line != null && !shell.isOver(); line = input.readLine()) {
-            exitCode = shell.run(line);
-            if (firstFailure == 0 && exitCode != CliException.NOT_THERE) {
-                firstFailure = exitCode;
+    private static boolean endsInQuotes(String typed) throws IOException {
+        ShellWords words = new ShellWords(new StringReader(typed));
+        try {
+            while (!words.next().isEmpty()) {
+                // Only the last command can be unfinished.
             }
+            return false;
+        } catch (CliException e) {
+            return words.isUnfinished();
         }
-        return exitCode == 0 ? firstFailure : exitCode;
     }
 }

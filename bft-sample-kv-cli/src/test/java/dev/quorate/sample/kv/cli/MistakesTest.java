@@ -37,7 +37,7 @@ class MistakesTest {
     @CsvSource(delimiter = '|', textBlock = """
         ''                              | a command is missing
         frobnicate                      | there is no command 'frobnicate'
-        put                             | Missing required parameters: 'DIR', 'KEY', 'VALUE'
+        put                             | Missing required parameters: 'DIR', 'KEY'
         put DIR a b c                   | Unmatched argument at index 4: 'c'
         get NONE a                      | there is no directory NONE; to create a cluster: kv init NONE
         get DIR a --hex                 | 'a' is not hexadecimal

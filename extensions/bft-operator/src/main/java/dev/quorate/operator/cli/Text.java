@@ -6,10 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /** Bytes as one line of text. */
 public final class Text {
+    private static final HexFormat HEX = HexFormat.of();
+
     private Text() {}
 
     /** UTF-8 as it is; a backslash, and whatever a terminal would act upon, as {@code \xNN} for each byte. */
@@ -44,7 +47,7 @@ public final class Text {
         text.codePoints().forEach(c -> {
             if (c > lastPlain || c == '\\' || !LogText.isPlain(c)) {
                 for (byte b : Character.toString(c).getBytes(charset)) {
-                    line.append(String.format("\\x%02x", b));
+                    line.append("\\x").append(HEX.toHighHexDigit(b)).append(HEX.toLowHexDigit(b));
                 }
             } else {
                 line.appendCodePoint(c);
