@@ -23,7 +23,7 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /** Makes a child JVM's application, libraries and date classes read a {@link SkewedClock}. The JDK's own waits keep the real time. */
-public final class ClockAgent implements ClassFileTransformer {
+public final class ClockAgent {
     // Night and noon, a Sunday and a Wednesday, and each on its own side of any present date.
     private static final Instant EAST = Instant.parse("2073-12-31T03:00:00Z");
     private static final Instant WEST = Instant.parse("1979-06-13T12:00:00Z");
@@ -42,7 +42,7 @@ public final class ClockAgent implements ClassFileTransformer {
         Path jar = directory.resolve("clock.jar");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
-        manifest.getMainAttributes().putValue("Premain-Class", ClockAgent.class.getName());
+        manifest.getMainAttributes().putValue("Premain-Class", ClockAgent.class.getName() + "$Transformer");
         manifest.getMainAttributes()
                 .putValue("Boot-Class-Path", jar.getFileName().toString());
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
@@ -51,11 +51,6 @@ public final class ClockAgent implements ClassFileTransformer {
             code.transferTo(out);
         }
         return "-javaagent:" + jar + "=" + (isEast ? EAST : WEST).getEpochSecond();
-    }
-
-    public static void premain(String epochSecond, Instrumentation instrumentation) {
-        SkewedClock.start(Long.parseLong(epochSecond));
-        instrumentation.addTransformer(new ClockAgent());
     }
 
     /** The JVM ignores a transformer's failure, as on a Java whose classes it cannot read. */
@@ -78,28 +73,39 @@ public final class ClockAgent implements ClassFileTransformer {
         return OWNERS.contains(owner) && READINGS.contains(method);
     }
 
-    /** Uses no lambdas before it has ruled out the JDK's other classes, because linking one loads those. */
-    @Override
-    public byte[] transform(ClassLoader loader, String type, Class<?> old, ProtectionDomain domain, byte[] code) {
-        if (type == null
-                || (loader == null
-                        && !type.startsWith("java/time/")
-                        && !type.equals("java/util/Date")
-                        && !type.contains("Calendar"))
-                || READINGS.stream().noneMatch(new String(code, StandardCharsets.ISO_8859_1)::contains)) {
-            return null;
+    /** Only a child loads this class, because the parent may lack the module {@code java.instrument}. */
+    public static final class Transformer implements ClassFileTransformer {
+        private Transformer() {}
+
+        public static void premain(String epochSecond, Instrumentation instrumentation) {
+            SkewedClock.start(Long.parseLong(epochSecond));
+            instrumentation.addTransformer(new Transformer());
         }
-        ClassWriter writer = new ClassWriter(0);
-        ClassVisitor methods = new ClassVisitor(Opcodes.ASM9, writer) {
-            @Override
-            public MethodVisitor visitMethod(int access, String name, String shape, String generic, String[] thrown) {
-                return new Redirection(super.visitMethod(access, name, shape, generic, thrown));
+
+        /** Uses no lambdas before it has ruled out the JDK's other classes, because linking one loads those. */
+        @Override
+        public byte[] transform(ClassLoader loader, String type, Class<?> old, ProtectionDomain domain, byte[] code) {
+            if (type == null
+                    || (loader == null
+                            && !type.startsWith("java/time/")
+                            && !type.equals("java/util/Date")
+                            && !type.contains("Calendar"))
+                    || READINGS.stream().noneMatch(new String(code, StandardCharsets.ISO_8859_1)::contains)) {
+                return null;
             }
-        };
-        // The reader refuses a version that it does not know, although the instructions stay the same.
-        short version = ByteBuffer.wrap(code).getShort(VERSION_AT);
-        new ClassReader(withVersion(code.clone(), Math.min(version, Opcodes.V17))).accept(methods, 0);
-        return withVersion(writer.toByteArray(), version);
+            ClassWriter writer = new ClassWriter(0);
+            ClassVisitor methods = new ClassVisitor(Opcodes.ASM9, writer) {
+                @Override
+                public MethodVisitor visitMethod(
+                        int access, String name, String shape, String generic, String[] thrown) {
+                    return new Redirection(super.visitMethod(access, name, shape, generic, thrown));
+                }
+            };
+            // The reader refuses a version that it does not know, although the instructions stay the same.
+            short version = ByteBuffer.wrap(code).getShort(VERSION_AT);
+            new ClassReader(withVersion(code.clone(), Math.min(version, Opcodes.V17))).accept(methods, 0);
+            return withVersion(writer.toByteArray(), version);
+        }
     }
 
     private static byte[] withVersion(byte[] code, int version) {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Replays the runs of one simulation, first in this JVM and then in others, and collects what stayed unchecked. Not thread-safe. */
 public final class DeterminismCheck {
@@ -46,8 +47,11 @@ public final class DeterminismCheck {
 
     /** Begins a group of runs. Call this before they run, since they may change objects that the factory has captured. */
     public Group newGroup(ServiceWords words, boolean usesChildren) {
-        if (usesChildren && ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
-            skip("this JVM lacks a module. Start it with --add-modules jdk.unsupported");
+        List<String> missing = Stream.of("java.management", "jdk.unsupported")
+                .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
+                .toList();
+        if (usesChildren && !missing.isEmpty()) {
+            skip("this JVM lacks a module. Start it with --add-modules " + String.join(",", missing));
             return new Group(words, Optional.empty());
         }
         try {

@@ -3,6 +3,8 @@ package dev.quorate.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
+import dev.quorate.objects.ObjectSimulation;
+import dev.quorate.simulator.Simulation;
 import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -10,10 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A named module runs a replica with all of Quorate on the module path, as the guide to deploying says. */
 @Tag("long")
@@ -95,6 +100,39 @@ class ModulePathTest {
         assertThat(Programs.filesIn(dir.resolve("cluster")))
                 .as("RocksDB's files")
                 .anyMatch(file -> file.endsWith("CURRENT"));
+    }
+
+    /** A modular program has only the modules that it resolves. */
+    @ParameterizedTest
+    @CsvSource({"'java.management,jdk.unsupported', default locale", "jdk.unsupported, --add-modules java.management."})
+    void aSimulationComparesMachinesOrNamesTheMissingModule(String modules, String output) throws Exception {
+        List<String> options = List.of("-XX:TieredStopAtLevel=1", "--limit-modules=java.logging," + modules);
+
+        assertThat(Programs.run(Programs.java(PriceList.class, options))).contains(output);
+    }
+
+    public interface Prices {
+        String set(int cents);
+    }
+
+    public static class PriceList implements Prices {
+        private String shown = "";
+
+        @Override
+        public String set(int cents) {
+            shown = String.format(Locale.getDefault(), "%.2f", cents / 100.0);
+            return shown;
+        }
+
+        public static void main(String[] args) {
+            Simulation simulation = ObjectSimulation.of(Prices.class, PriceList::new);
+            try {
+                simulation.requireHolds(1);
+                System.out.println(simulation.remarks());
+            } catch (AssertionError e) {
+                System.out.println(e.getMessage());
+            }
+        }
     }
 
     private String libraries() throws IOException {
