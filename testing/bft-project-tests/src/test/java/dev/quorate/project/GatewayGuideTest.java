@@ -234,7 +234,7 @@ class GatewayGuideTest {
         startStarter();
         int proxy = Ports.next();
         String server = GUIDE.replaceFirst("(?s).*?```nginx\n(.*?)```.*", "$1")
-                .replace("8080", "" + port)
+                .replace(":8400", ":" + port)
                 .replace("listen 443", "listen 127.0.0.1:" + proxy);
         run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key.pem -out chain.pem");
         Files.writeString(dir.resolve("nginx.conf"), """
@@ -247,7 +247,7 @@ class GatewayGuideTest {
             """.formatted(server));
         running.add(shell("exec nginx -e nginx.log -p . -c nginx.conf").start());
         String curl =
-                "curl -fsN --cacert chain.pem -H \"Authorization: Bearer $(cat data/gateway.token)\" https://localhost:"
+                "curl -fsN --cacert chain.pem -H 'Host: seats.example.com' -H \"Authorization: Bearer $(cat data/gateway.token)\" https://localhost:"
                         + proxy;
         Patience.eventually().until(() -> shell(curl + "/ready").start().waitFor() == 0);
         Process watch = shell(curl + "/Seats/names/watch --max-time " + Patience.LIMIT.toSeconds())
