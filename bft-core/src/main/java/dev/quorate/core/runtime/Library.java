@@ -4,6 +4,7 @@ import dev.quorate.core.ConfigException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -66,9 +67,6 @@ public enum Library {
             List.of("io.micrometer.prometheusmetrics.PrometheusMeterRegistry"),
             "io.micrometer.core.instrument.MeterRegistry",
             "io.micrometer.prometheusmetrics.PrometheusConfig");
-
-    /** The first version that mends all such flaws that are known. */
-    private static final String NETTY_WITHOUT_SMUGGLING = "4.2.18";
 
     private static final Set<Library> WARNED_OF = ConcurrentHashMap.newKeySet();
 
@@ -143,21 +141,6 @@ public enum Library {
         }
     }
 
-    /** For a server of HTTP. An older Netty still works, so it is not refused. */
-    public static void warnOfRequestSmuggling(ClassLoader loader) {
-        versionOf("io.netty.handler.codec.http.HttpMethod", loader)
-                .filter(Library::allowsRequestSmuggling)
-                .forEach(version -> LoggerFactory.getLogger(Library.class)
-                        .warn(
-                                "Netty {} has known flaws that let requests be smuggled past a proxy: set the version to {} in your build",
-                                version,
-                                NETTY.tested));
-    }
-
-    static boolean allowsRequestSmuggling(String nettyVersion) {
-        return Arrays.compare(numbers(nettyVersion), numbers(NETTY_WITHOUT_SMUGGLING)) < 0;
-    }
-
     private static void find(String marker, ClassLoader loader) throws ReflectiveOperationException {
         String[] name = marker.split("#", 2);
         Class<?> type = Class.forName(name[0], true, loader);
@@ -167,10 +150,12 @@ public enum Library {
         }
     }
 
-    private static Stream<String> versionOf(String className, ClassLoader loader) {
+    /** In a shaded jar, a package has the application's manifest, whose version says nothing about the library. */
+    private Stream<String> versionOf(String className, ClassLoader loader) {
         try {
-            return Stream.ofNullable(
-                    Class.forName(className, false, loader).getPackage().getImplementationVersion());
+            Package jar = Class.forName(className, false, loader).getPackage();
+            String title = String.valueOf(jar.getImplementationTitle()).toUpperCase(Locale.ROOT);
+            return title.contains(name()) ? Stream.ofNullable(jar.getImplementationVersion()) : Stream.empty();
         } catch (ClassNotFoundException | LinkageError e) {
             return Stream.empty(); // Not every program needs every jar.
         }

@@ -19,11 +19,16 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +99,31 @@ class LibraryVersionsTest {
                         "io.netty:netty-handler:4.2.0.Final")))
                 .containsOnlyOnce("mixes the versions")
                 .contains("the sum is 7");
+    }
+
+    @Test
+    void theVersionOfAnApplicationThatShadesOneJarIsNotTheLibrarys() throws Exception {
+        List<URL> jars = new ArrayList<>();
+        for (Path jar : Programs.classPath()) {
+            if (artifactOf(jar).equals("netty-buffer")) {
+                Path shaded = Files.copy(jar, dir.resolve("shop.jar"));
+                try (FileSystem files = FileSystems.newFileSystem(shaded)) {
+                    Files.writeString(
+                            files.getPath(JarFile.MANIFEST_NAME),
+                            "Implementation-Title: shop\nImplementation-Version: 1.0\n");
+                }
+                jars.add(0, shaded.toUri().toURL());
+            } else {
+                jars.add(jar.toUri().toURL());
+            }
+        }
+
+        try (URLClassLoader loader =
+                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Library.NETTY.require(loader);
+            assertThat(loader.getDefinedPackage("io.netty.buffer").getImplementationVersion())
+                    .isEqualTo("1.0");
+        }
     }
 
     @Tag("long")

@@ -128,7 +128,6 @@ public final class GatewayOptions {
         ClusterConfig config = key.config(spec);
         warnIfReadOnly();
         apis.forEach(GatewayOptions::warnIfParametersLackNames);
-        Library.warnOfRequestSmuggling(GatewayOptions.class.getClassLoader());
         Optional<Tls> tls = tls();
         Guard.createIfMissing(tokenFile());
         Guard guard = new Guard(
