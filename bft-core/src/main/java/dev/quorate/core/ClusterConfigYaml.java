@@ -8,6 +8,7 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,7 +39,10 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 /** {@link ClusterConfig} as YAML: read strictly (a key that is not known is a mistake), written with comments. */
 final class ClusterConfigYaml {
     private static final int FORMAT = 1;
-    private static final int MAX_FILE_BYTES = 256 << 20;
+    static final int MAX_FILE_BYTES = 256 << 20;
+    /** A parsed value takes about 300 bytes of heap. No valid signed text has more than the minimum, so the heap decides no verdict. */
+    private static final int MAX_EVENTS =
+            Math.max(SignedChange.MAX_CONFIGURATION_BYTES / 3, UserFiles.HEAP_SHARE_BYTES / 36);
     /** The document, a list, its entries; and some to spare. */
     private static final int MAX_DEPTH = 8;
 
@@ -80,7 +84,7 @@ final class ClusterConfigYaml {
             return parse(TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES), file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigException("there is no cluster configuration " + file, e);
-        } catch (TextFiles.NotTextException e) {
+        } catch (UserFiles.RefusedException e) {
             throw new ConfigException(e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(file + ": " + e.getMessage(), e);
@@ -266,11 +270,14 @@ final class ClusterConfigYaml {
         };
     }
 
-    /** Refuses what the parser would follow without end: aliases, and nesting beyond what a configuration has. */
+    /** Refuses what the parser would follow without end: aliases, and more values or nesting than a configuration has. */
     private void requirePlain(Iterable<Event> events) {
         int depth = 0;
+        int count = 0;
         for (Event event : events) {
-            if (event instanceof AliasEvent) {
+            if (++count > MAX_EVENTS) {
+                throw error("too many values for this heap. If it is the right file, raise Java's -Xmx");
+            } else if (event instanceof AliasEvent) {
                 throw error("aliases (*) are not allowed");
             } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
                 throw error("nested more than " + MAX_DEPTH + " levels deep");

@@ -8,6 +8,7 @@ import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,8 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
     @Override
     public Optional<Bytes> configuration(long epoch) {
         try {
-            return Optional.of(Bytes.wrap(Files.readAllBytes(EpochFile.CONFIGURATION.in(folder, epoch))));
+            return Optional.of(Bytes.wrap(
+                    UserFiles.read(EpochFile.CONFIGURATION.in(folder, epoch), ClusterConfigYaml.MAX_FILE_BYTES)));
         } catch (IOException e) {
             return Optional.empty(); // Earlier releases kept none.
         }
@@ -147,7 +149,7 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         }
         String yaml = inForce.toYaml();
         // Many clients may do this while they wait for the same thread, and parsing takes far longer than comparing.
-        byte[] present = Files.readAllBytes(folder.configFile());
+        byte[] present = UserFiles.read(folder.configFile(), ClusterConfigYaml.MAX_FILE_BYTES);
         if (Arrays.equals(present, yaml.getBytes(StandardCharsets.UTF_8))) {
             return false;
         }

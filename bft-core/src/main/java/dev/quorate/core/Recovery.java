@@ -9,6 +9,7 @@ import dev.quorate.core.runtime.DecisionCell;
 import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.UserFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -237,7 +238,7 @@ public final class Recovery implements Closeable {
     /** A command that was interrupted is repeated, and then finds its own decision in the history. */
     private static boolean holds(Path file, Decision decision) throws IOException {
         try {
-            return Decision.in(SignedChange.decode(Bytes.wrap(Files.readAllBytes(file))))
+            return Decision.in(SignedChange.decode(Bytes.wrap(UserFiles.read(file, UserFiles.HEAP_SHARE_BYTES))))
                     .filter(earlier -> earlier.fingerprint().equals(decision.fingerprint()))
                     .isPresent();
         } catch (IllegalArgumentException | ConfigException damaged) {

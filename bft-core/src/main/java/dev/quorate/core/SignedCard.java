@@ -7,6 +7,7 @@ import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ record SignedCard(Card card, Map<Role, Bytes> signatures) {
         }
         try {
             return CardText.read(TextFiles.readPasted(file, CardText.MAX_BYTES), file.toString());
-        } catch (TextFiles.NotTextException e) {
+        } catch (UserFiles.RefusedException e) {
             throw new ConfigException(e.getMessage(), e);
         }
     }

@@ -4,7 +4,6 @@ import dev.quorate.core.proof.ProofContent;
 import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -36,9 +35,9 @@ public final class StateProof {
         return new StateProof(ProofText.read(encoded, "quorate-proof\0"));
     }
 
-    /** Reads a proof from a file, as {@link #decode} does. Reads no more than 16 MiB and one byte. */
+    /** Reads a proof from a file, as {@link #decode} does. Refuses one above 16 MiB, or a twelfth of the heap. */
     public static StateProof read(Path file) throws IOException, InvalidProofException {
-        return decode(Bytes.wrap(PrivateFiles.readAtMost(file, ProofText.MAX_BYTES + 1)));
+        return decode(ProofText.readFile(file, ProofText.MAX_BYTES));
     }
 
     /** Returns the binary form, which later releases can also read. */

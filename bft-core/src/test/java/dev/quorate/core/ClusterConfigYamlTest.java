@@ -222,7 +222,7 @@ class ClusterConfigYamlTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(file.toString());
 
-        Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0});
+        Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 'a', 0, 'b'});
         assertThatThrownBy(() -> ClusterConfig.load(file))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll(file.toString(), "UTF-8");

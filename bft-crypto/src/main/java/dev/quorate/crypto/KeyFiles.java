@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -18,6 +20,7 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 import org.bouncycastle.util.io.pem.PemWriter;
@@ -37,6 +40,7 @@ public final class KeyFiles {
     private static final List<String> SECRETS =
             List.of("/*.key", "/*.key.*", "/usig/", "/usig-*/", "/store-*/", "/enrolment/");
 
+    private static final Pattern PEM_MARKER = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]++-----");
     private static final String PRIVATE_KEY = "PRIVATE KEY";
     /** RFC 8410, section 3. */
     private static final ASN1ObjectIdentifier ED25519 = new ASN1ObjectIdentifier("1.3.101.112");
@@ -83,7 +87,7 @@ public final class KeyFiles {
             String text = TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES);
             Optional<ExternalKey> external = ExternalKey.parse(text);
             return external.isPresent() ? external.get().asPrivateKey() : fromPem(text);
-        } catch (TextFiles.NotTextException e) {
+        } catch (UserFiles.RefusedException e) {
             throw new InvalidKeyException(e.getMessage());
         } catch (InvalidKeyException | IllegalArgumentException e) {
             throw new InvalidKeyException(file + ": " + e.getMessage());
@@ -111,6 +115,26 @@ public final class KeyFiles {
         return ExternalKey.in(key).isPresent()
                 ? key.encoded().toArray()
                 : toPem(key).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /**
+     * Returns the content of each PEM block of a type. Text around the blocks, blocks of other types and indentation are ignored.
+     * Returns none if a block is damaged.
+     */
+    public static List<byte[]> pemBlocks(String text, String type) {
+        List<byte[]> blocks = new ArrayList<>();
+        // The reader sees a marker only on a line of its own.
+        try (PemReader reader =
+                new PemReader(new StringReader(PEM_MARKER.matcher(text).replaceAll("\n$0\n")))) {
+            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                if (block.getType().equals(type)) {
+                    blocks.add(block.getContent());
+                }
+            }
+            return blocks;
+        } catch (IOException | DecoderException e) {
+            return List.of();
+        }
     }
 
     static String toPem(PrivateKey key) throws IOException {

@@ -3,7 +3,6 @@ package dev.quorate.crypto;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -39,13 +38,6 @@ public final class PrivateFiles {
             return true;
         } catch (NoSuchFileException e) {
             return false;
-        }
-    }
-
-    /** Returns the first bytes of a file, which may be of any size. For internal use only. */
-    public static byte[] readAtMost(Path file, int bytes) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(bytes);
         }
     }
 

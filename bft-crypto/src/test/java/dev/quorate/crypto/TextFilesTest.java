@@ -3,14 +3,18 @@ package dev.quorate.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,7 +56,7 @@ class TextFilesTest {
     void anyOtherEncodingIsRefused(String encoding) throws Exception {
         Files.write(file, TEXT.getBytes(Charset.forName(encoding)));
         assertThatThrownBy(() -> TextFiles.read(file, 100))
-                .isInstanceOf(TextFiles.NotTextException.class)
+                .isInstanceOf(UserFiles.RefusedException.class)
                 .hasMessageContainingAll(file.toString(), "UTF-8");
     }
 
@@ -61,7 +65,7 @@ class TextFilesTest {
         Files.writeString(file, "12345");
         assertThat(TextFiles.read(file, 5)).isEqualTo("12345");
         assertThatThrownBy(() -> TextFiles.read(file, 4))
-                .isInstanceOf(TextFiles.NotTextException.class)
+                .isInstanceOf(UserFiles.RefusedException.class)
                 .hasMessageContainingAll(file.toString(), "too large", "4 bytes");
     }
 
@@ -70,9 +74,45 @@ class TextFilesTest {
     void aStreamLosesItsByteOrderMark(String encoding) throws IOException {
         byte[] script = "\uFEFFfirst\r\nsecond".getBytes(Charset.forName(encoding));
 
-        assertThat(TextFiles.reader(new ByteArrayInputStream(script)).lines()).containsExactly("first", "second");
-        assertThat(TextFiles.reader(new ByteArrayInputStream(new byte[] {'a'})).lines())
-                .containsExactly("a");
-        assertThat(TextFiles.reader(InputStream.nullInputStream()).lines()).isEmpty();
+        assertThat(new BufferedReader(TextFiles.reader(new ByteArrayInputStream(script))).lines())
+                .containsExactly("first", "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aMailIsReadDespiteAMalformedByte(String encoding) {
+        byte[] clean = "\uFEFFca\u00ADrd\u00A01".getBytes(Charset.forName(encoding));
+        byte[] mail = Arrays.copyOf(clean, clean.length + 1);
+        mail[clean.length] = (byte) 0xF6;
+
+        assertThat(TextFiles.pasted(mail)).isEqualTo("card 1\uFFFD");
+        assertThat(TextFiles.pasted(new byte[0])).isEmpty();
+    }
+
+    @Test
+    void aDirectoryIsNamed() {
+        assertThatThrownBy(() -> TextFiles.read(directory, 100))
+                .hasMessageContainingAll(directory.toString(), "is a directory");
+    }
+
+    @Test
+    void aFileThatTheHeapCannotHoldIsRefusedUnread() throws IOException {
+        try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+            sparse.setLength(UserFiles.HEAP_SHARE_BYTES + 1L);
+        }
+
+        assertThatThrownBy(() -> TextFiles.read(file, Integer.MAX_VALUE))
+                .hasMessageContainingAll(file.toString(), "too large", "-Xmx");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aPipeIsReadLikeAFile() throws Exception {
+        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor())
+                .isZero();
+        Process writer = new ProcessBuilder("sh", "-c", "echo piped >\"$0\"", file.toString()).start();
+
+        assertThat(TextFiles.read(file, 100)).isEqualTo("piped\n");
+        assertThat(writer.waitFor()).isZero();
     }
 }

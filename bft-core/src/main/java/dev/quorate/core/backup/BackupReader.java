@@ -7,9 +7,9 @@ import dev.quorate.core.map.NodeId;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class BackupReader {
 
     /** Reads and verifies a whole file, and keeps nothing of it. */
     public static Backup verify(Path file, Trust trust) throws IOException {
-        try (InputStream stream = Files.newInputStream(file)) {
+        try (InputStream stream = UserFiles.open(file)) {
             return verify(stream, trust);
         }
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.map.MapLoader;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
             throw new InvalidBackupException(
                     path + " is a pipe or a device, but has to be read twice: copy it into a file");
         }
-        try (InputStream stream = Files.newInputStream(path)) {
+        try (InputStream stream = UserFiles.open(path)) {
             progress.accept("verifying " + path);
             BackupReader reader = new BackupReader(stream, trust);
             Optional<CopiedNodes> counted = reader.readImage()
@@ -76,7 +77,7 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
 
     /** Reads the state again, and verifies it again. There is none at position 0. */
     void readState(StateTaker taker) throws IOException {
-        try (InputStream stream = Files.newInputStream(path)) {
+        try (InputStream stream = UserFiles.open(path)) {
             BackupReader reader = new BackupReader(stream, trust);
             if (!reader.head().equals(head)) {
                 throw new InvalidBackupException(path + " was replaced while it was being read");
@@ -91,7 +92,7 @@ record VerifiedFile(Path path, Trust trust, BackupHead head, boolean isConfigPro
     /** Reads the file again, and returns where the content of each of its nodes begins. */
     Map<NodeId, Long> nodeOffsets() throws IOException {
         Map<NodeId, Long> offsets = new HashMap<>();
-        try (InputStream stream = Files.newInputStream(path)) {
+        try (InputStream stream = UserFiles.open(path)) {
             BackupReader reader = new BackupReader(stream, trust);
             for (Optional<MapNode> node = reader.nextNode(); node.isPresent(); node = reader.nextNode()) {
                 offsets.put(node.get().id(), reader.offsetOf(node.get()));

@@ -43,6 +43,6 @@ public final class Blocks {
     }
 
     public static String marker(String which, String noun) {
-        return which + "-QUORATE-" + noun.toUpperCase(Locale.ROOT);
+        return which + "-QUORATE-" + noun.toUpperCase(Locale.ROOT).replace(' ', '-');
     }
 }

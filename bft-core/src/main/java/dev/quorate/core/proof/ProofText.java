@@ -4,7 +4,10 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,6 +32,15 @@ public final class ProofText {
         String body =
                 Base64.getMimeEncoder(LINE, new byte[] {'\n'}).withoutPadding().encodeToString(proof.unsafeArray());
         return Blocks.marker("BEGIN", noun) + "\n" + body + "\n" + Blocks.marker("END", noun) + "\n";
+    }
+
+    /** Returns the content of a file of evidence, in either form. */
+    public static Bytes readFile(Path file, int maxBytes) throws IOException, InvalidProofException {
+        try {
+            return Bytes.wrap(UserFiles.read(file, maxBytes));
+        } catch (UserFiles.RefusedException e) {
+            throw new InvalidProofException(RejectionReason.OVERSIZE, e.getMessage());
+        }
     }
 
     /**

@@ -7,10 +7,9 @@ import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.proof.KeyChange;
+import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.proof.Signers;
 import dev.quorate.core.runtime.EpochFile;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,8 +101,7 @@ record KnownEpochs(
     KeyChange.Proven verify(Path file, long epoch) throws IOException, InvalidProofException {
         Map.Entry<Long, Signers> before = signers.lowerEntry(epoch);
         try {
-            return Optional.of(
-                            KeyChange.fromFile(Bytes.wrap(PrivateFiles.readAtMost(file, KeyChange.MAX_FILE_BYTES + 1))))
+            return Optional.of(KeyChange.fromFile(ProofText.readFile(file, KeyChange.MAX_FILE_BYTES)))
                     .filter(change -> change.epoch() == epoch)
                     .flatMap(change -> change.verify(trusted, before.getValue()))
                     .orElseThrow(() -> new InvalidProofException(

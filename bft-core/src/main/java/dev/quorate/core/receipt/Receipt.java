@@ -7,16 +7,13 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Operation;
-import dev.quorate.core.RejectionReason;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.proof.ReceiptContent;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -96,13 +93,9 @@ public final class Receipt {
         return new Receipt(encoded, ReceiptContent.decode(encoded));
     }
 
-    /** Reads a receipt from a file, as {@link #decode} does. Reads no more than {@link #MAX_BYTES} + 1 bytes. */
+    /** Reads a receipt from a file, as {@link #decode} does. Refuses one above {@link #MAX_BYTES}, or a twelfth of the heap. */
     public static Receipt read(Path file) throws IOException, InvalidProofException {
-        if (Files.size(file) > MAX_BYTES) {
-            throw new InvalidProofException(
-                    RejectionReason.OVERSIZE, "too large: a receipt's file has at most " + MAX_BYTES + " bytes");
-        }
-        return decode(Bytes.wrap(PrivateFiles.readAtMost(file, MAX_BYTES + 1)));
+        return decode(ProofText.readFile(file, MAX_BYTES));
     }
 
     /** Returns the binary form, which later releases can also read. */

@@ -8,7 +8,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,10 +24,10 @@ record Withdrawal(Path file, Decision decision, boolean isNamed) {
     static Optional<Withdrawal> read(Path file, ClusterConfig cluster, boolean isNamed) throws IOException {
         try {
             Decision decision = Decision.in(
-                            SignedChange.decode(Bytes.wrap(PrivateFiles.readAtMost(file, KeyChange.MAX_FILE_BYTES))))
+                            SignedChange.decode(Bytes.wrap(UserFiles.read(file, KeyChange.MAX_FILE_BYTES))))
                     .orElseThrow(IllegalArgumentException::new);
             return decision.isOf(cluster) ? Optional.of(new Withdrawal(file, decision, isNamed)) : Optional.empty();
-        } catch (ConfigException | IllegalArgumentException e) {
+        } catch (ConfigException | IllegalArgumentException | UserFiles.RefusedException e) {
             throw new ConfigException(file + " is not a decision of this cluster, or is damaged: copy it again", e);
         }
     }

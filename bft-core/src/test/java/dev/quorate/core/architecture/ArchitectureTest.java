@@ -103,8 +103,8 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("dev.quorate.crypto..")
             .should()
-            .onlyDependOnClassesThat(
-                    resideInAnyPackage("dev.quorate.crypto..", "java..", "javax.crypto..", "org.bouncycastle.."))
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                    "dev.quorate.crypto..", "java..", "javax.crypto..", "org.bouncycastle..", "org.snakeyaml.engine.."))
             .because("the ground floor knows nothing of replication");
 
     @ArchTest

@@ -227,9 +227,9 @@ class UsigCommandTest {
                 text.replaceFirst(firstDigit, text.matches("(?s)[^\n]*\n0.*") ? "1" : "0"),
                 text.substring(0, text.length() / 2))) {
             Files.writeString(file("damaged"), damaged);
-            assertThat(type(2, "usig check ./alpha ./damaged")).contains("is damaged or cut off");
+            assertThat(type(2, "usig check ./alpha ./damaged")).contains("cut off");
         }
-        assertThat(type(2, "usig check ./alpha " + CHALLENGE)).contains("holds no answer");
+        assertThat(type(2, "usig check ./alpha " + CHALLENGE)).contains("not a USIG answer");
 
         Files.writeString(file(ANSWER), "Hello,\r\n> " + text.replace("\n", "\r\n> ") + "Regards", UTF_16);
         type(0, "usig check ./alpha " + ANSWER);

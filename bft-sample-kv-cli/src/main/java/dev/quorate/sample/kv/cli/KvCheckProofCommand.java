@@ -10,6 +10,7 @@ import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
@@ -50,7 +51,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         byte[] given = evidence.read("proof", ProofText.MAX_BYTES);
         try {
-            String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : Evidence.textOf(given);
+            String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : TextFiles.lenient(given);
             Optional<JsonNode> answer = gatewayAnswer(text);
             ProofFile proof = ProofFile.of(
                     Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))

@@ -5,8 +5,6 @@ import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.receipt.Receipt;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.inspect.ProofFile;
@@ -83,7 +81,7 @@ final class ProofOptions {
     private boolean holdsProof(ClusterConfig cluster) throws IOException {
         try {
             KvCheckProofCommand.check(
-                    ProofFile.of(Bytes.wrap(PrivateFiles.readAtMost(file, ProofText.MAX_BYTES))),
+                    ProofFile.of(ProofText.readFile(file, ProofText.MAX_BYTES)),
                     ClusterHistory.of(cluster).reportingTo(doubt -> {}));
             return true;
         } catch (InvalidProofException e) {

@@ -2,7 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.TextFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;
@@ -11,10 +11,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +43,8 @@ final class Tls {
 
     /** Reads the files again. If they cannot be used, this throws, and the earlier context stays. */
     void load() throws IOException {
-        byte[] chain = PrivateFiles.readAtMost(certificate, MAX_FILE_BYTES);
-        byte[] key = PrivateFiles.readAtMost(privateKey, MAX_FILE_BYTES);
+        byte[] chain = pemIn(certificate);
+        byte[] key = pemIn(privateKey);
         List<Bytes> files = List.of(Bytes.wrap(chain), Bytes.wrap(key));
         if (files.equals(loaded)) {
             return;
@@ -64,6 +66,15 @@ final class Tls {
         }
         context = next;
         loaded = files;
+    }
+
+    /** Netty accepts no blanks around a line. */
+    private static byte[] pemIn(Path file) throws IOException {
+        return TextFiles.readPasted(file, MAX_FILE_BYTES)
+                .lines()
+                .map(String::strip)
+                .collect(Collectors.joining("\n", "", "\n"))
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** A handshake in memory shows whether the key belongs to the certificate, whatever their algorithm. Returns the certificate. */

@@ -8,10 +8,10 @@ import dev.quorate.core.Decision;
 import dev.quorate.core.SignedChange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,13 +32,9 @@ public record ChangeFile(Path path) {
     }
 
     public SignedChange read() throws IOException {
-        try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES);
-            if (in.read() >= 0) {
-                throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
-            }
-            return SignedChange.decode(Bytes.wrap(bytes));
-        } catch (IllegalArgumentException e) {
+        try {
+            return SignedChange.decode(Bytes.wrap(UserFiles.read(path, MAX_BYTES)));
+        } catch (IllegalArgumentException | UserFiles.RefusedException e) {
             throw CliException.mistake(path + " is not a reconfiguration file", e);
         }
     }

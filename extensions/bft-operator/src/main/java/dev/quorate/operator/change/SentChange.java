@@ -6,6 +6,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ record SentChange(Path file, Digest command) {
         StringBuilder digests = new StringBuilder();
         for (Object value : argument.typedValues()) {
             if (value instanceof Path named && Files.isRegularFile(named) && Files.isReadable(named)) {
-                digests.append(Digest.sha256(PrivateFiles.readAtMost(named, ChangeFile.MAX_BYTES))
+                digests.append(Digest.sha256(UserFiles.read(named, UserFiles.HEAP_SHARE_BYTES))
                         .toHex());
             }
         }

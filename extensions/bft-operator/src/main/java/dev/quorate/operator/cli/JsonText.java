@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.objects.codec.Untyped;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -33,9 +34,12 @@ public final class JsonText {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
+                    .maxTokenCount(Long.MAX_VALUE) // Makes the parser count them.
                     .build())
             .build();
 
+    /** A parsed value takes up to 100 bytes of heap. */
+    private static final int MAX_TOKENS = UserFiles.HEAP_SHARE_BYTES / 16;
     /** More than any line of an export has. */
     private static final int MAX_MEMBERS = 100;
 
@@ -201,6 +205,10 @@ public final class JsonText {
 
     private static Object readValue(JsonToken first, JsonParser in, Function<String, Object> numbers)
             throws IOException {
+        if (in.currentTokenCount() > MAX_TOKENS) {
+            throw CliException.mistake(
+                    "the JSON has too many values for this heap. If it is the right file, raise Java's -Xmx");
+        }
         return switch (first) {
             case START_OBJECT -> readObject(in, numbers);
             case START_ARRAY -> {

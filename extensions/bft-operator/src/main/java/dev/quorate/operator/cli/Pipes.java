@@ -2,8 +2,8 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.UserFiles;
 import java.io.Closeable;
-import java.io.FileInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +37,7 @@ public final class Pipes implements Closeable {
                 && ((Integer) Files.getAttribute(file, "unix:mode") & FILE_TYPE) == FIFO;
     }
 
-    /** Opens a file, a pipe or standard input. The streams of {@link Files} try to seek, which a pipe refuses. */
+    /** Opens a file, a pipe or standard input. */
     public static InputStream open(Path file) throws IOException {
         if (isStandard(file)) {
             return new FilterInputStream(System.in) {
@@ -47,7 +47,14 @@ public final class Pipes implements Closeable {
                 }
             };
         }
-        return isPipe(file) ? new FileInputStream(file.toFile()) : Files.newInputStream(file);
+        return UserFiles.open(file);
+    }
+
+    /** Reads all of a file, a pipe or standard input, within the limits of {@link UserFiles#read}. */
+    public static byte[] read(Path file, int maxBytes) throws IOException {
+        return isStandard(file)
+                ? UserFiles.read(System.in, "standard input", maxBytes)
+                : UserFiles.read(file, maxBytes);
     }
 
     /** The given list with a copy in the place of each pipe. */

@@ -8,12 +8,13 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.TextFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,6 +53,9 @@ public final class ReadSource {
         load();
         if (pinned.isEmpty()) {
             pin(key);
+        } else if (pinned.stream().noneMatch(line -> line.matches("[0-9a-f]{" + key.length() + "}"))) {
+            throw CliException.mistake(file + " is damaged: it needs a line with the replica's key in hexadecimal."
+                    + " Restore it, or delete it to trust the present replica " + number);
         } else if (!pinned.contains(key)) {
             throw CliException.mistake(
                     "replica " + number + " has another key than when you first read from it, and may"
@@ -95,13 +99,16 @@ public final class ReadSource {
     private void load() {
         pinned.clear();
         try {
-            String text = new String(PrivateFiles.readAtMost(file, MAX_FILE_BYTES), StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "");
-            text.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(pinned::add);
+            TextFiles.readPasted(file, MAX_FILE_BYTES)
+                    .toLowerCase(Locale.ROOT)
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .forEach(pinned::add);
         } catch (NoSuchFileException e) {
             // This is the first use.
         } catch (IOException e) {
-            throw CliException.failure("cannot read " + file + ": " + e.getMessage());
+            throw CliException.mistake(PrivateFiles.explain(e), e);
         }
     }
 

@@ -11,10 +11,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -72,31 +69,26 @@ public final class Evidence {
 
     /** The content of the file. {@code noun} is "proof" or "receipt". */
     public byte[] read(String noun, int maxBytes) throws IOException {
-        boolean isPiped = Pipes.isStandard(file);
         if (Files.isDirectory(file)) {
             throw CliException.mistake(
                     Text.quote(file) + " is a directory; name the cluster first, and then the " + noun);
         } else if (file.endsWith("cluster.yaml")) {
             throw refused("not a " + noun + "; name the cluster first, and then the " + noun, null);
-        } else if (!isPiped && Files.notExists(file)) {
+        } else if (!Pipes.isStandard(file) && Files.notExists(file)) {
             throw CliException.mistake("there is no " + noun + " " + Text.quote(file));
-        } else if (!isPiped && Files.size(file) > maxBytes) {
-            throw refused("too large: the file of a " + noun + " has at most " + maxBytes + " bytes", null);
         }
-        try (InputStream in = Pipes.open(file)) {
-            return in.readNBytes(maxBytes + 1);
-        }
+        return Pipes.read(file, maxBytes);
     }
 
     /** The member of a gateway's answer that has this name. Any other content stays as it is. */
-    Bytes unwrap(byte[] given, String noun) throws IOException {
-        String text = textOf(given).strip();
+    Bytes unwrap(byte[] given, String noun) {
         if (ProofFile.isBinary(Bytes.wrap(given))) {
             if (noun.equals("receipt") && !new ProofFile(Bytes.wrap(given)).isReceipt()) {
                 throw refused("not a receipt, but a proof: use check-proof", null);
             }
             return Bytes.wrap(given); // The binary form may hold an answer as one of its values.
         }
+        String text = TextFiles.lenient(given).strip();
         // Headers or a mail may surround the answer.
         int start = Math.max(0, text.indexOf('{'));
         int end = Math.max(start, text.lastIndexOf('}') + 1);
@@ -115,13 +107,6 @@ public final class Evidence {
         }
         doubtOtherJson(text, noun);
         return Bytes.wrap(given);
-    }
-
-    /** Decodes a file's content, in whichever encoding it was saved. */
-    public static String textOf(byte[] given) throws IOException {
-        StringWriter text = new StringWriter();
-        TextFiles.reader(new ByteArrayInputStream(given)).transferTo(text);
-        return text.toString();
     }
 
     /** For a text that is not a gateway's answer. Parsers differ in what they accept, but none finds a member without a quote. */

@@ -1,19 +1,21 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The lines of an untrusted text file, without the blank ones. */
 final class LineSource {
-    /** An entry's size depends on the cluster's limits, so the heap is the bound. Parsed JSON takes many times the space of its text. */
-    private static final long MAX_LINE_CHARS = Math.min(Runtime.getRuntime().maxMemory() / 12, 1 << 30);
+    /** An entry's size depends on the cluster's limits, so the heap is the bound. */
+    private static final int MAX_LINE_CHARS = UserFiles.HEAP_SHARE_BYTES;
 
     private final Path path;
     private final Reader in;
@@ -22,7 +24,7 @@ final class LineSource {
     private int limit;
     private long lineNumber;
 
-    LineSource(Path path, InputStream stream) throws IOException {
+    LineSource(Path path, InputStream stream) {
         this.path = path;
         this.in = TextFiles.reader(stream);
     }
@@ -63,7 +65,11 @@ final class LineSource {
                 break;
             }
             position = 0;
-            limit = in.read(buffer);
+            try {
+                limit = in.read(buffer);
+            } catch (CharacterCodingException e) {
+                throw refused("the text from here on is not in UTF-8. Copy the file again, without converting it");
+            }
         }
         return line.toString();
     }

@@ -1,12 +1,12 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.objects.journal.store.ExportFormat;
 import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class ReplayedExport implements ExportFormat {
     @Override
     public Cursor open(Path file, Bytes clusterId, Consumer<String> progress) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = UserFiles.open(file)) {
             ExportReader all = reader(file, in, clusterId);
             all.forEach(line -> progress.accept("checking entry " + line.number()));
             if (all.head().isEmpty()) {
@@ -24,7 +24,7 @@ public final class ReplayedExport implements ExportFormat {
                     || all.next() < all.head().get().content().end()) {
                 throw new IOException("export the journal again: a run in " + file + " was cut short");
             }
-            InputStream again = Files.newInputStream(file);
+            InputStream again = UserFiles.open(file);
             return new Lines(
                     again,
                     reader(file, again, clusterId),

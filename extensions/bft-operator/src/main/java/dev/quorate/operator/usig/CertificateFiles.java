@@ -2,12 +2,13 @@ package dev.quorate.operator.usig;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -16,14 +17,10 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.bouncycastle.util.encoders.DecoderException;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
 
 /** Reads X.509 certificates from files in PEM or DER, and from directories of such files. */
 public final class CertificateFiles {
     private static final int MAX_FILE_BYTES = 8 << 20;
-    private static final Pattern MARKER = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]++-----");
     private static final Pattern NAME = Pattern.compile("(?i)[^.].*\\.(pem|crt|cer|der)");
     /** A DER sequence whose length takes two bytes. */
     private static final String DER = "0\u0082";
@@ -52,37 +49,14 @@ public final class CertificateFiles {
     }
 
     private static List<X509Certificate> readFile(Path file) throws IOException {
-        byte[] bytes = PrivateFiles.readAtMost(file, MAX_FILE_BYTES);
-        List<X509Certificate> certificates = new ArrayList<>();
-        if (new String(bytes, ISO_8859_1).startsWith(DER)) {
-            certificates.add(parse(file, bytes));
-            return certificates;
-        }
-        for (byte[] der : certificateBlocks(file)) {
-            certificates.add(parse(file, der));
-        }
-        if (certificates.isEmpty()) {
+        byte[] bytes = UserFiles.read(file, MAX_FILE_BYTES);
+        List<byte[]> blocks = new String(bytes, ISO_8859_1).startsWith(DER)
+                ? List.of(bytes)
+                : KeyFiles.pemBlocks(TextFiles.pasted(bytes), "CERTIFICATE");
+        if (blocks.isEmpty()) {
             throw notACertificate(file);
         }
-        return certificates;
-    }
-
-    /** Text around the blocks, blocks of other types and indentation are ignored. */
-    private static List<byte[]> certificateBlocks(Path file) throws IOException {
-        // The reader sees a marker only on a line of its own.
-        String text = MARKER.matcher(TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES))
-                .replaceAll("\n$0\n");
-        List<byte[]> blocks = new ArrayList<>();
-        try (PemReader reader = new PemReader(new StringReader(text))) {
-            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
-                if (block.getType().equals("CERTIFICATE")) {
-                    blocks.add(block.getContent());
-                }
-            }
-        } catch (IOException | DecoderException e) {
-            throw notACertificate(file);
-        }
-        return blocks;
+        return blocks.stream().map(der -> parse(file, der)).toList();
     }
 
     private static X509Certificate parse(Path file, byte[] der) {

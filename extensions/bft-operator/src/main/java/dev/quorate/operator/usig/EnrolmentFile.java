@@ -2,6 +2,7 @@ package dev.quorate.operator.usig;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.core.proof.Blocks;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.DurableWrite;
@@ -75,20 +76,11 @@ public enum EnrolmentFile {
     }
 
     private String body(Path file) throws IOException {
-        String text = TextFiles.readPasted(file, MAX_BYTES);
-        int begin = text.indexOf(marker("BEGIN"));
-        if (begin < 0) {
-            throw CliException.mistake(file + " holds no " + noun() + ": the line " + marker("BEGIN") + " is missing");
+        try {
+            return Blocks.only(TextFiles.readPasted(file, MAX_BYTES), blockNoun());
+        } catch (IllegalArgumentException e) {
+            throw CliException.mistake(file + ": " + e.getMessage(), e);
         }
-        if (text.lastIndexOf(marker("BEGIN")) != begin) {
-            throw CliException.mistake(file + " holds more than one " + noun() + "; save each in a file of its own");
-        }
-        int start = begin + marker("BEGIN").length();
-        int end = text.indexOf(marker("END"), start);
-        if (end < 0) {
-            throw damaged(file);
-        }
-        return text.substring(start, end);
     }
 
     static CliException damaged(Path file) {
@@ -99,8 +91,12 @@ public enum EnrolmentFile {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    private String blockNoun() {
+        return "USIG " + noun();
+    }
+
     private String marker(String edge) {
-        return edge + "-QUORATE-USIG-" + name();
+        return Blocks.marker(edge, blockNoun());
     }
 
     private static String checksum(String text) {

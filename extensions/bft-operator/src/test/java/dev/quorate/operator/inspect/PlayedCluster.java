@@ -222,7 +222,9 @@ final class PlayedCluster extends ClientView {
                 .build();
         String terms = "quorate-decision 2\nepoch " + epoch() + "\nup-to " + checkpoint
                 + "\nrefuse \nrevoke \nchanges \nend " + (position + 1) + "\nstate " + STATE.toHex() + "\n\n";
-        SignedChange decision = new SignedChange(text(terms + next.toYaml()), new TreeMap<>());
+        Bytes configuration = SignedChange.of(cluster(), next, List.of()).configuration();
+        SignedChange decision =
+                new SignedChange(text(terms + new String(configuration.toArray(), UTF_8)), new TreeMap<>());
         history.put("epoch-" + epochs.size() + ".decision", decision.encode());
         log.removeIf(operation -> operation.sequenceNumber().value() > checkpoint);
         service = services.get();

@@ -2,6 +2,7 @@ package dev.quorate.usig.tpm;
 
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ record CheckedFile(String name, int magic, String remedy) {
         if (!PrivateFiles.exists(file)) {
             return Optional.empty();
         }
-        byte[] bytes = PrivateFiles.readAtMost(file, MAX_BYTES);
+        byte[] bytes = UserFiles.read(file, MAX_BYTES);
         try {
             In whole = new In(bytes, file.toString());
             byte[] checked = whole.bytes(bytes.length - Digest.LENGTH);
