@@ -238,7 +238,7 @@ public interface BftClient extends AutoCloseable {
      *
      * @param nextIdentities receives the latest configuration that the client knows, and returns the keys that it may have been
      *     given. Called after each reconfiguration, so that it can also store that for the next start, and when a replica does
-     *     not admit the key. It runs on a thread that all clients share, so it must be quick. If a configuration admits none of the
+     *     not admit the key. All clients of the process may wait for it, so it must be quick. If a configuration admits none of the
      *     keys, the client closes
      */
     static BftClient connect(

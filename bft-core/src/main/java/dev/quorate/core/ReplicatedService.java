@@ -31,7 +31,7 @@ public interface ReplicatedService {
     /**
      * Returns the name of the method or command that an operation calls, for the log of a replica that halts or hangs in it, or
      * whose result differs. Empty by default. This runs for every operation and on any thread, so inspect only the operation's
-     * first bytes, and never the state.
+     * first bytes, never the state, and take no lock.
      */
     default Optional<String> methodOf(Operation operation) {
         return Optional.empty();

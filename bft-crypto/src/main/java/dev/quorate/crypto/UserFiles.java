@@ -37,7 +37,7 @@ public final class UserFiles {
         BasicFileAttributes kind = Files.readAttributes(file, BasicFileAttributes.class);
         if (kind.isDirectory()) {
             // A container engine creates one in the place of a mounted file that is missing.
-            throw new FileSystemException(file.toString(), null, "this is a directory, but a file is needed");
+            throw new FileSystemException(file.toString(), null, "it is a directory, but a file is needed");
         }
         // Without the buffer, either stream tries to seek, which a pipe refuses.
         return kind.isOther()

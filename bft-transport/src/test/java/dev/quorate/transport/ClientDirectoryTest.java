@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
 import dev.quorate.core.runtime.Handovers;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +46,44 @@ class ClientDirectoryTest {
                 ClusterConfig next = cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
                 client.invoke(Counter.add(1)).get();
 
-                assertThat(own.config().toYaml()).isEqualTo(next.toYaml());
+                Patience.eventually()
+                        .until(() -> Files.readString(own.configFile()).equals(next.toYaml()));
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void callsGoOnWhileTheClientsDiskHangs() throws Exception {
+        CompletableFuture<List<Identity>> disk = new CompletableFuture<>();
+        try (TestCluster cluster = TestCluster.of(Counter::new).clients(2).open();
+                BftClient client = BftClient.connect(
+                        cluster.config(), Identity.load(cluster.folder().clientKey(1)), inForce -> disk.join())) {
+            cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
+
+            client.invoke(Counter.add(1)).get();
+
+            assertThat(disk.getNumberOfDependents()).isPositive();
+        } finally {
+            disk.complete(List.of());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCloseReturnsAlthoughEveryCallbackBlocks() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (TestCluster cluster = TestCluster.of(Counter::new).clients(2).open()) {
+            BftClient client = cluster.connect(1);
+            cluster.killAll();
+            var unused = client.invoke(Counter.add(1)).whenComplete((result, failure) -> unblocked.join());
+            unused = client.invoke(Counter.add(2)).whenComplete((result, failure) -> unblocked.join());
+
+            client.close();
+
+            cluster.await("a callback", () -> unblocked.getNumberOfDependents() > 0);
+        } finally {
+            unblocked.complete(null);
         }
     }
 

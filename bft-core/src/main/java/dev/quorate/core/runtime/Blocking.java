@@ -3,6 +3,7 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.client.Failures;
+import dev.quorate.crypto.Schedulers;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,21 @@ public final class Blocking {
             return thrown;
         }
         return failure.withFate(failure.fate());
+    }
+
+    /**
+     * Runs a task that may hang, such as one that uses a disk or calls the application, on a new thread, and waits for it within
+     * {@code timeout}. Returns its future. If the process has no thread to spare, the caller runs it.
+     */
+    public static CompletableFuture<Void> runAside(String name, Runnable task, Duration timeout) {
+        CompletableFuture<Void> ended;
+        try {
+            ended = CompletableFuture.runAsync(task, each -> Schedulers.runAside(name, each));
+        } catch (OutOfMemoryError e) {
+            ended = CompletableFuture.runAsync(task, Runnable::run);
+        }
+        awaitUninterruptibly(ended, timeout);
+        return ended;
     }
 
     /** Returns whether a future has ended, in whichever way, within {@code timeout}. The thread keeps its interrupt flag. */

@@ -4,11 +4,14 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Identities;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.KeyCertificate;
 import dev.quorate.transport.channel.LogThrottle;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,13 +25,17 @@ final class ClientKey {
     /** Any replica can make the client look for other keys. It does so at most once in this time. */
     private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** How long the event loop, which all clients share, waits for files that no call needs. */
+    private static final Duration FILES_TIMEOUT = Duration.ofSeconds(3);
+
     private final LogThrottle warnings = new LogThrottle();
     private final ClientId client;
     private final Function<ClusterConfig, List<Identity>> nextIdentities;
-    private ClusterConfig cluster;
+    private volatile ClusterConfig cluster;
     private Identity identity;
     private ChannelSecurity security;
-    private List<ChannelSecurity> others = List.of();
+    private volatile List<ChannelSecurity> others = List.of();
+    private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
     private long lookAgain = System.nanoTime();
 
     ClientKey(
@@ -85,8 +92,9 @@ final class ClientKey {
             @Override
             public ChannelSecurity get() {
                 lookForOthers();
-                turn = (turn + 1) % (others.size() + 1);
-                return turn == 0 ? security : others.get(turn - 1);
+                List<ChannelSecurity> known = others;
+                turn = (turn + 1) % (known.size() + 1);
+                return turn == 0 ? security : known.get(turn - 1);
             }
         };
     }
@@ -100,9 +108,24 @@ final class ClientKey {
     }
 
     private void readOthers() {
+        if (reading.isDone()) {
+            reading = Blocking.runAside("quorate-client-files", this::readUntilCurrent, FILES_TIMEOUT);
+        }
+    }
+
+    /** On a slow disk, the next reconfiguration may arrive meanwhile. */
+    private void readUntilCurrent() {
+        ClusterConfig inForce;
+        do {
+            inForce = cluster;
+            readOthers(inForce);
+        } while (cluster.epoch().number() != inForce.epoch().number());
+    }
+
+    private void readOthers(ClusterConfig inForce) {
         try {
-            others = nextIdentities.apply(cluster).stream()
-                    .filter(other -> Identities.isNobodys(other, cluster))
+            others = nextIdentities.apply(inForce).stream()
+                    .filter(other -> Identities.isNobodys(other, inForce))
                     .map(this::securityOf)
                     .toList();
         } catch (RuntimeException e) {

@@ -49,6 +49,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -402,7 +403,11 @@ public final class ClientRuntime implements BftClient {
     }
 
     private void release() {
-        calls.failAll(Failures.of(Reason.CLOSED), Runnable::run); // None are left, unless the event loop is blocked.
+        List<Runnable> left = new ArrayList<>();
+        calls.failAll(Failures.of(Reason.CLOSED), left::add);
+        if (!left.isEmpty()) { // The event loop is blocked, perhaps by a callback that these calls have, too.
+            var unused = Blocking.runAside("quorate-client-closer", () -> left.forEach(Runnable::run), STOP_TIMEOUT);
+        }
         disconnected.complete(null);
         threads.watchdog().remove(watched);
         threads.release();

@@ -60,7 +60,9 @@ import org.slf4j.LoggerFactory;
 public final class NettyReplica implements ControlledReplica {
     private static final Logger LOG = LoggerFactory.getLogger(NettyReplica.class);
     private static final long STOP_TIMEOUT_MILLIS = 5000;
-    private static final long RELEASE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(24);
+    /** With the two waits for the listener, this stays below the 30 seconds that {@link Replica#close} promises. */
+    private static final long RELEASE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(19);
+
     private static final long CHECKPOINT_TIMEOUT_MILLIS = 10_000;
     private static final long LONGEST_FOR_UIS_MILLIS = 60_000;
     private static final long STATUS_TIMEOUT_MILLIS = 1000;

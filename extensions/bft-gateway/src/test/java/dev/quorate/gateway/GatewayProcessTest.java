@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -152,6 +153,25 @@ class GatewayProcessTest {
             start();
             assertThat(gateway.waitFor()).isNotZero();
             assertThat(log()).contains("admit this client's key");
+        }
+    }
+
+    /** A pipe without a writer stands for a disk that hangs. */
+    @Test
+    void itEndsIfItCanNoLongerReadItsTokens() throws Exception {
+        try (TestCluster cluster = open(Protocol.PBFT)) {
+            cluster.awaitCaughtUp();
+            start();
+            Path pipe = dir.resolve("pipe");
+            assertThat(new ProcessBuilder("mkfifo", "-m", "600", pipe.toString())
+                            .start()
+                            .waitFor())
+                    .isZero();
+
+            Files.move(pipe, dir.resolve("data/gateway.token"), StandardCopyOption.ATOMIC_MOVE);
+
+            assertThat(gateway.waitFor()).isEqualTo(1);
+            assertThat(log()).contains("its disk hangs");
         }
     }
 

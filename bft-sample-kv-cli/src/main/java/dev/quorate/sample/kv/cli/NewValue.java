@@ -1,14 +1,12 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvLimits;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,19 +54,11 @@ final class NewValue {
         if (Pipes.isStandard(source) && !mayReadInput) {
             throw CliException.mistake(
                     "standard input holds the shell's commands: give --file FILE, or put -- before a - to store it");
-        } else if (Files.isDirectory(source)) {
-            throw CliException.mistake(name + " is a directory");
         }
         int max = client.isHex() ? 2 * KvLimits.MAX_VALUE_BYTES + "\r\n".length() : KvLimits.MAX_VALUE_BYTES;
-        try (InputStream in = Pipes.open(source)) {
-            byte[] bytes = in.readNBytes(max + 1);
-            if (bytes.length > max) {
-                throw CliException.mistake(
-                        name + " is too large: a value has at most " + KvLimits.MAX_VALUE_BYTES + " bytes");
-            }
-            return client.isHex()
-                    ? Bytes.fromHex(new String(bytes, StandardCharsets.US_ASCII).strip())
-                    : Bytes.wrap(bytes);
+        byte[] bytes = Pipes.read(source, max);
+        try {
+            return client.isHex() ? Bytes.fromHex(TextFiles.lenient(bytes).strip()) : Bytes.wrap(bytes);
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(name + " is not one line of hexadecimal digits, as --hex requires", e);
         }

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;
@@ -17,7 +18,6 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
-import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,7 +56,7 @@ final class ShellCommand implements Callable<Integer> {
             Shell shell =
                     new Shell(key.path(), key.client(config), new ClientKey.Shared(config, bft), spec.commandLine());
             return terminal.getType().startsWith(Terminal.TYPE_DUMB)
-                    ? shell.run(new ShellWords(new BufferedReader(new YamlUnicodeReader(System.in))), true)
+                    ? shell.run(new ShellWords(new BufferedReader(TextFiles.reader(System.in))), true)
                     : runDialogue(shell, terminal, new KvClient(bft));
         }
     }

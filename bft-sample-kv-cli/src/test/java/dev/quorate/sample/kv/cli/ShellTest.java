@@ -211,7 +211,7 @@ class ShellTest {
 
         Files.write(Path.of(file), new byte[largest.length + 1]);
         assertThat(run("put", "k", "--file", file).err()).contains(file + " is too large");
-        assertThat(run("put", "k", "--file", dir.toString()).err()).contains(dir + " is a directory");
+        assertThat(run("put", "k", "--file", dir.toString()).err()).contains(dir + ": it is a directory");
         assertThat(run("put", "k", "v", "--file", file).exitCode()).isEqualTo(CliException.MISTAKE);
         assertThat(run("put", "k", "--", "-").exitCode()).isZero();
         assertThat(stored("k")).containsExactly('-');

@@ -4,9 +4,11 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Library;
 import dev.quorate.core.service.LogText;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Routes;
 import dev.quorate.operator.cli.CliException;
@@ -24,6 +26,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -204,12 +208,24 @@ public final class GatewayOptions {
         // Scripts wait for the beginning of this line.
         print("The gateway listens at " + url + " with the token in " + tokenFile() + ". Its description is at "
                 + Routes.DESCRIPTION);
-        while (failure.isEmpty()) {
+        Executor files = Schedulers.named("quorate-gateway-files");
+        CompletableFuture<Void> reloading = CompletableFuture.completedFuture(null);
+        for (int checksInReload = 0; failure.isEmpty(); failure = server.check()) {
             TimeUnit.SECONDS.sleep(1);
-            reload("tokens only if their lines are unchanged", () -> guard.reload(tokenFile()));
-            tls.ifPresent(files -> reload("certificate", files::load));
-            local.ifPresent(source::follow);
-            failure = server.check();
+            if (reloading.isDone()) {
+                Blocking.join(reloading);
+                checksInReload = 0;
+                reloading = CompletableFuture.runAsync(
+                        () -> {
+                            reload("tokens only if their lines are unchanged", () -> guard.reload(tokenFile()));
+                            tls.ifPresent(pair -> reload("certificate", pair::load));
+                            local.ifPresent(source::follow);
+                        },
+                        files);
+            } else if (++checksInReload > Health.PATIENCE_CHECKS) {
+                throw CliException.failure(
+                        "the gateway can no longer serve: its disk hangs, so it cannot see revoked tokens");
+            }
         }
         throw CliException.failure("the gateway can no longer serve: " + failure.get());
     }
