@@ -45,6 +45,8 @@ final class ClusterConfigYaml {
             Math.max(SignedChange.MAX_CONFIGURATION_BYTES / 3, UserFiles.HEAP_SHARE_BYTES / 36);
     /** The document, a list, its entries; and some to spare. */
     private static final int MAX_DEPTH = 8;
+    /** Longer than any tag that the parser knows. */
+    private static final int MAX_TAG_CHARS = 100;
 
     /** A line that is empty or a comment, or a limit, as group 1, with the comment that follows it. */
     private static final Pattern COMMENT = Pattern.compile("(?m)^(?:(?:#.*)?\\n|(  \\w+: \\d+)  #.*)");
@@ -277,6 +279,8 @@ final class ClusterConfigYaml {
         for (Event event : events) {
             if (++count > MAX_EVENTS) {
                 throw error("too many values for this heap. If it is the right file, raise Java's -Xmx");
+            } else if (tagOf(event).length() > MAX_TAG_CHARS) {
+                throw error("unknown tag"); // The parser would keep a copy of a long prefix for each value.
             } else if (event instanceof AliasEvent) {
                 throw error("aliases (*) are not allowed");
             } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
@@ -290,6 +294,12 @@ final class ClusterConfigYaml {
                 // time.
             }
         }
+    }
+
+    private static String tagOf(Event event) {
+        return event instanceof ScalarEvent scalar
+                ? scalar.getTag().orElse("")
+                : event instanceof CollectionStartEvent start ? start.getTag().orElse("") : "";
     }
 
     private List<ReplicaInfo> replicas(Map<?, ?> root, String scheme) {

@@ -114,6 +114,14 @@ class CanonicalTextTest {
                 .hasMessageContaining("was edited");
     }
 
+    /** The parser gives each value its own copy of the prefix, which would take 4 GB. */
+    @Test
+    void aLongTagPrefixIsRefusedAtItsFirstUse() {
+        String text = "%TAG ! " + "x".repeat(200_000) + "\n---\n" + "- !a b\n".repeat(20_000);
+
+        assertThatThrownBy(() -> change(text).next(inForce(7))).hasMessageEndingWith("unknown tag");
+    }
+
     /** The replica turns these two exceptions into a refusal. Any other would stop it. */
     @ParameterizedTest
     @ValueSource(ints = {7, 8})

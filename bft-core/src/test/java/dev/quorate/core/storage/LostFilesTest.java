@@ -75,7 +75,7 @@ class LostFilesTest {
         "map-journal, true, false",
         "map-journal, false, true"
     })
-    void anOpenFileThatIsDeletedOrEmptiedIsSaved(String glob, boolean isRotated, boolean closesAtOnce)
+    void anOpenFileThatIsDeletedOrRotatedIsSaved(String glob, boolean isRotated, boolean closesAtOnce)
             throws IOException {
         Path directory = folder.resolve("store");
         Path restarted = closesAtOnce ? directory : Files.createDirectory(folder.resolve("killed"));
@@ -150,6 +150,30 @@ class LostFilesTest {
             }
 
             assertThatThrownBy(() -> store.append(GROUP)).hasMessageContaining("deleted or unmounted");
+        }
+    }
+
+    /** As logrotate's copytruncate does. */
+    @ParameterizedTest
+    @ValueSource(strings = {"log-*", "map-journal"})
+    void aFileThatIsTruncatedInPlaceDoesNotPassForDurable(String glob) throws IOException {
+        Path directory = folder.resolve("store");
+        Bytes key = Bytes.wrap(new byte[] {7});
+        try (ReplicaStore store = openWithJournal(directory).store();
+                StateEngine engine = store.openEngine()) {
+            store.append(record(1));
+            engine.write(List.of(StateEngine.Change.put(key, key)), true);
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+                for (Path file : files) {
+                    Files.write(file, new byte[0]);
+                }
+            }
+
+            assertThatThrownBy(() -> {
+                        store.append(record(2));
+                        engine.write(List.of(StateEngine.Change.delete(key)), true);
+                    })
+                    .hasMessageContaining("emptied while it was open");
         }
     }
 }

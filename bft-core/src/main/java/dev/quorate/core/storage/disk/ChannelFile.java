@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
@@ -26,6 +27,8 @@ final class ChannelFile implements DiskFile {
     private final Consumer<ChannelFile> onClose;
     private HeldFile held;
     private FileChannel channel;
+    /** What this object has made of the file. A shorter one was emptied by another program, and its content is gone. */
+    private long length;
 
     /** Takes over a channel that was just opened at that path. */
     ChannelFile(Path path, FileChannel channel, Consumer<ChannelFile> onClose) throws IOException {
@@ -33,6 +36,7 @@ final class ChannelFile implements DiskFile {
         this.onClose = onClose;
         try {
             held = new HeldFile(path);
+            length = channel.size();
         } catch (IOException e) {
             channel.close();
             throw e;
@@ -47,11 +51,12 @@ final class ChannelFile implements DiskFile {
 
     /** If the path no longer leads to this file, puts a durable copy there, and goes on with the copy. */
     synchronized void saveIfDeleted() throws IOException {
+        requireLength();
         if (held.isInPlace()) {
             return;
         }
         Path path = held.path();
-        Path aside = path.resolveSibling(path.getFileName() + ".new");
+        Path aside = path.resolveSibling(path.getFileName() + ".next"); // A store may delete *.new at any time.
         FileChannel copy = create(aside);
         try (FileChannel deleted = channel) {
             channel = copy;
@@ -62,6 +67,12 @@ final class ChannelFile implements DiskFile {
         PrivateFiles.syncDirectory(path.getParent());
         held = new HeldFile(path);
         LOG.warn(HeldFile.saved(path));
+    }
+
+    private void requireLength() throws IOException {
+        if (channel.size() < length) {
+            throw new NoSuchFileException(held.path().toString(), null, "it was emptied while it was open");
+        }
     }
 
     @Override
@@ -84,6 +95,10 @@ final class ChannelFile implements DiskFile {
 
     @Override
     public synchronized void write(long position, ByteBuffer from) throws IOException {
+        if (position + from.remaining() > length) {
+            requireLength(); // This write would hide the loss.
+            length = position + from.remaining();
+        }
         long at = position;
         while (from.hasRemaining()) {
             at += channel.write(from, at);
@@ -93,6 +108,7 @@ final class ChannelFile implements DiskFile {
     @Override
     public synchronized void truncate(long size) throws IOException {
         channel.truncate(size);
+        length = Math.min(length, size);
     }
 
     @Override

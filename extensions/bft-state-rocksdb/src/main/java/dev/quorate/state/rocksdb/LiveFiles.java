@@ -29,10 +29,14 @@ final class LiveFiles {
         wal = new HeldFile(Directories.list(directory, Directories.WAL).get(0));
     }
 
-    /** A missing file other than the WAL. */
+    /** A file other than the WAL that is missing, or was emptied. */
     Optional<Path> missing() throws RocksDBException {
-        List<Path> missing = new ArrayList<>(needed());
-        missing.removeIf(file -> !Files.notExists(file));
+        Path mark = directory.resolve(Database.SYNCED);
+        if (Files.notExists(mark)) {
+            return Optional.of(mark);
+        }
+        List<Path> missing = needed();
+        missing.removeIf(file -> file.toFile().length() > 0);
         if (!missing.isEmpty()) {
             missing.retainAll(needed()); // A compaction may have replaced a table meanwhile.
         }
@@ -40,7 +44,7 @@ final class LiveFiles {
     }
 
     private List<Path> needed() throws RocksDBException {
-        List<Path> files = new ArrayList<>(List.of(directory.resolve(Database.SYNCED)));
+        List<Path> files = new ArrayList<>();
         for (String name : db.getLiveFiles(false).files) {
             if (!name.startsWith("/OPTIONS")) {
                 files.add(directory.resolve(name.substring(1)));

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code current/LOG*}: RocksDB's warnings, in at most three files of 1 MiB.
  *   <li>{@code old}: a database that was set aside; deleted after the repair.
  *   <li>{@code copy}: a database that is being written, because {@code current} has lost a file while it was open.
+ *   <li>{@code complete}: such a copy, about to replace {@code current}.
  *   <li>{@code trash}: a database that is being deleted.
  * </ul>
  *
@@ -44,12 +45,13 @@ final class RocksEngine implements StateEngine {
     private final Path current;
     private final Path old;
     private final Path copy;
+    private final Path complete;
     private final Path trash;
     private final Tuning tuning = new Tuning();
     /** Shared to use a database, and exclusive to close one. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** The directory around this engine's. Nothing is saved into one that has taken its place. */
+    /** The lock of the store around this engine, or else its directory. Without that, the files may be another process's. */
     private HeldFile store;
     /** Null once the engine is closed, or if a new database could not be opened. */
     private Database database;
@@ -65,6 +67,7 @@ final class RocksEngine implements StateEngine {
         this.current = directory.resolve("current");
         this.old = directory.resolve("old");
         this.copy = directory.resolve("copy");
+        this.complete = directory.resolve("complete");
         this.trash = directory.resolve("trash");
     }
 
@@ -81,9 +84,11 @@ final class RocksEngine implements StateEngine {
 
     private void recover() throws IOException, RocksDBException {
         PrivateFiles.createDirectory(directory);
-        store = new HeldFile(directory.toAbsolutePath().getParent());
+        Path storeLock = directory.toAbsolutePath().resolveSibling("lock");
+        store = new HeldFile(PrivateFiles.exists(storeLock) ? storeLock : storeLock.getParent());
         Scratch.deleteTree(trash);
         Scratch.deleteTree(copy);
+        adoptCompleteCopy();
         try {
             database = Database.open(current, tuning);
         } catch (RocksDBException e) {
@@ -143,17 +148,24 @@ final class RocksEngine implements StateEngine {
     private void replaceDatabase() throws IOException, RocksDBException {
         LOG.warn("{} has lost a file. The replica writes the whole map again, and executes little meanwhile", current);
         Scratch.deleteTree(copy); // An earlier attempt may have failed.
-        try (Database complete = Database.open(copy, tuning)) {
-            database.copyTo(complete);
+        try (Database target = Database.open(copy, tuning)) {
+            database.copyTo(target);
         }
+        rename(copy, complete);
         lock.writeLock().lock();
         try {
             closeDatabase();
-            delete(current);
-            rename(copy, current);
+            adoptCompleteCopy();
             database = Database.open(current, tuning);
         } finally {
             lock.writeLock().unlock();
+        }
+    }
+
+    private void adoptCompleteCopy() throws IOException {
+        if (PrivateFiles.exists(complete)) {
+            delete(current);
+            rename(complete, current);
         }
     }
 

@@ -3,10 +3,15 @@ package dev.quorate.state.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ReplicaId;
+import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.StoreException;
+import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.Scratch;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -22,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clean-up jobs take files from an open database, whose first record is in a table. */
 class DeletedFilesTest {
@@ -167,5 +173,64 @@ class DeletedFilesTest {
         assertThatThrownBy(engine::inspect).hasMessageContaining("deleted, moved or replaced");
         assertThatThrownBy(engine::close).hasMessageContaining("deleted, moved or replaced");
         assertThat(map().getParent()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST-*", "*.sst"})
+    void aRotatedManifestOrTableIsSaved(String glob) throws IOException {
+        try (StateEngine engine = openWithTable()) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(map().resolve("current"), glob)) {
+                Path file = files.iterator().next();
+                Files.move(file, folder.resolve("rotated"));
+                Files.createFile(file);
+            }
+            put(engine, 1);
+            engine.inspect();
+            Place.copy(map(), folder.resolve("killed"));
+        }
+        assertHas(folder.resolve("killed"), 2);
+    }
+
+    /** The files are those of a process that ended while replaceDatabase emptied the trash. */
+    @Test
+    void aCompleteCopySurvivesACrashDuringTheSwap() throws IOException {
+        openWithTable().close();
+        Files.move(map().resolve("current"), map().resolve("complete"));
+        Files.createDirectory(map().resolve("trash"));
+
+        assertHas(map(), 1);
+    }
+
+    /** The store's lock is gone with the rest, so a second replica can start in the directory. */
+    @Test
+    void nothingIsSavedIntoAStoreThatWasEmptiedAndIsUsedAgain() throws IOException {
+        Path directory = folder.resolve("store");
+        StoreOwner owner = new StoreOwner(Bytes.wrap(new byte[16]), new ReplicaId(0));
+        ReplicaStore first = FileStore.in(directory).open(owner).store();
+        first.openEngine().close();
+        StateEngine outdated = first.openEngine();
+        put(outdated, 1);
+        for (Path file : PrivateFiles.list(directory)) {
+            Scratch.deleteTree(file);
+        }
+        assertThatThrownBy(first::inspect).hasMessageContaining("a second process");
+        Path other = folder.resolve("other"); // RocksDB opens a path only once in a process.
+        try (ReplicaStore second = FileStore.in(other).open(owner).store();
+                StateEngine engine = second.openEngine()) {
+            put(engine, 2);
+        }
+        for (Path file : PrivateFiles.list(other)) {
+            Files.move(file, directory.resolve(file.getFileName()));
+        }
+
+        assertThatThrownBy(outdated::close).hasMessageContaining("deleted, moved or replaced");
+        first.close();
+
+        try (ReplicaStore third = FileStore.in(directory).open(owner).store();
+                StateEngine engine = third.openEngine()) {
+            assertThat(engine.get(key(1))).as("the deleted store's record").isEmpty();
+            // RocksDB's own close may spoil the new database, which is then repaired like any other.
+            assertThat(engine.get(key(2)).or(() -> engine.salvage(key(2)))).contains(key(2));
+        }
     }
 }
