@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.KeyFiles;
@@ -80,12 +81,12 @@ final class RestoredFolder {
     }
 
     /** Creates a USIG of the same kind for each of these members, if they have USIGs. */
-    Optional<UsigConfig> newUsigs(ClusterConfig members) throws IOException {
+    Optional<UsigConfig> newUsigs(Bytes clusterId, ClusterConfig members) throws IOException {
         if (members.usig().isEmpty()) {
             return Optional.empty();
         }
         UsigConfig old = members.usig().get();
-        return Optional.of(folder.newUsigs(old.provider(), old.settings(), members.replicas()));
+        return Optional.of(folder.newUsigs(old.provider(), old.settings(), clusterId, members.replicas()));
     }
 
     /**

@@ -118,7 +118,7 @@ public interface Usig extends AutoCloseable {
     default void reconfigure(UsigContext context) throws IOException {}
 
     /**
-     * Throws if the files of this USIG were deleted or replaced while it is open, or if its process has ended. The replica then
+     * Throws if the files of this USIG were deleted or replaced while it is open, or if its process or device is gone. The replica then
      * stops. It calls this every few seconds from another thread, even during {@link #createUi}. If the call hangs, the replica
      * is not ready, and interrupts the call when it closes.
      */

@@ -99,7 +99,7 @@ public interface UsigProvider {
      * provider that protects against compromised replicas has to make sure that this is a trusted counter, too, and not a key
      * that the replica generated.
      *
-     * <p>All replicas must reach the same verdict, so it may depend only on the identities and the settings. Malformed input
+     * <p>All replicas must reach the same verdict, so it may depend only on the identities and the settings, never on the context's replica. Malformed input
      * yields false, never an exception.
      *
      * @param context the verifying replica's context
@@ -137,6 +137,7 @@ public interface UsigProvider {
 
     /**
      * Permanently deletes what a USIG keeps outside its directory, and the files that refer to it. The default deletes nothing.
+     * The command {@code usig remove} calls this, even if the directory is lost, and so does a command that discards a new USIG.
      *
      * @return a human-readable line for each deleted item; empty if the USIG keeps nothing outside its directory
      * @throws UsigStateException if the USIG is open

@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.UsigConfig;
@@ -80,17 +81,21 @@ final class OwnUsig implements AutoCloseable {
     /**
      * Adopts the provider and settings of an epoch's configuration.
      *
+     * @param number this replica's number
      * @param earlier each replica's older USIGs whose messages can still be read
      * @return the verifiers of all replicas
      * @throws ConfigException if the provider does not exist, or rejects the settings
      */
-    KnownUsigs configure(UsigConfig usigs, Function<ReplicaId, List<UsigIdentity>> earlier) throws IOException {
+    KnownUsigs configure(ClusterConfig config, int number, Function<ReplicaId, List<UsigIdentity>> earlier)
+            throws IOException {
+        UsigConfig usigs = config.usig().orElseThrow();
         UsigContext before = context;
         context = new UsigContext(
-                directory.orElseThrow(
-                        () -> new ConfigException(
-                                "minbft needs a USIG: set this replica's USIG directory with Replica.builder().usig(directory)")),
-                usigs.settings());
+                        directory.orElseThrow(
+                                () -> new ConfigException(
+                                        "minbft needs a USIG: set this replica's USIG directory with Replica.builder().usig(directory)")),
+                        usigs.settings())
+                .forReplica(config.clusterId(), number);
         try {
             provider = platform.usigProvider(usigs.provider());
             if (usig != null

@@ -321,7 +321,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     }
 
     private KnownUsigs configureUsigs() throws IOException {
-        return usig.configure(config().usig().orElseThrow(), replica -> earlierUsigs.of(replica, config().epoch()));
+        return usig.configure(config(), number, replica -> earlierUsigs.of(replica, config().epoch()));
     }
 
     /** A failed write is not fatal: the store has the configuration, too. */
@@ -486,8 +486,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         if (!usigs.orElseThrow().mayRejoinWith(membership.self(), renewed)) {
             log.warn(
                     "{} cannot rejoin by itself, because its USIG was lost or renewed too often. An "
-                            + "administrator must name the new one in a reconfiguration",
-                    name());
+                            + "administrator must accept the new one with 'members usig'. Its identity is {}",
+                    name(),
+                    renewed.encode().toHex());
         }
         return new Event.UsigRenewed(renewed);
     }

@@ -27,9 +27,13 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
+import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +52,29 @@ class OwnUsigTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void theProviderLearnsTheClusterAndTheReplica() throws IOException {
+        RealUsigs cluster = new RealUsigs(directory, "synced");
+        List<UsigContext> contexts = new ArrayList<>();
+        InvocationHandler recorder = (proxy, method, arguments) -> {
+            contexts.add((UsigContext) arguments[0]);
+            return method.invoke(UsigProvider.named("ed25519"), arguments);
+        };
+
+        cluster.openOn(new Platform() {
+                    @Override
+                    public UsigProvider usigProvider(String name) {
+                        return (UsigProvider) Proxy.newProxyInstance(
+                                getClass().getClassLoader(), new Class<?>[] {UsigProvider.class}, recorder);
+                    }
+                })
+                .close();
+
+        assertThat(contexts)
+                .containsOnly(new UsigContext(cluster.usigDirectory(0), Map.of("counter", "synced"))
+                        .forReplica(cluster.config.clusterId(), 0));
+    }
 
     // --- a counter that survives crashes
 

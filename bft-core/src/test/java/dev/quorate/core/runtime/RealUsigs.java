@@ -87,6 +87,11 @@ final class RealUsigs {
                 TestPlatform.setup(config, keys.replica(0), store, usigDirectory(0), bootstrap), Platform.PRODUCTION);
     }
 
+    ReplicaLifecycle openOn(Platform platform) throws IOException {
+        return ReplicaLifecycle.open(
+                TestPlatform.setup(config, keys.replica(0), Optional.of(store()), usigDirectory(0), true), platform);
+    }
+
     ReplicaLifecycle openAccepting(boolean changedResults) throws IOException {
         ReplicaSetup usual = TestPlatform.setup(config, keys.replica(0), Optional.of(store()), usigDirectory(0), true);
         return ReplicaLifecycle.open(

@@ -271,7 +271,7 @@ class UsigCommandTest {
 
         assertThat(type(0, "usig remove ./beta --yes")).contains("Deleted the pretended key.");
         assertThat(file("beta/usig")).doesNotExist();
-        assertThat(type(2, "usig remove ./beta --yes")).contains("has no USIG in a device");
+        assertThat(type(2, "usig remove ./beta --yes")).contains("has no USIG");
     }
 
     @Test

@@ -12,7 +12,6 @@ import dev.quorate.operator.cli.ClusterSummary;
 import dev.quorate.operator.cli.FolderToShow;
 import dev.quorate.operator.cli.HexBytes;
 import dev.quorate.operator.cli.UsigChoice;
-import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -146,7 +145,8 @@ public final class MembersCommand implements Callable<Integer> {
                 index = "2",
                 paramLabel = "HEX",
                 converter = HexBytes.class,
-                description = "The new USIG's identity, as printed by 'usig-isolated init --generation', for example.")
+                description =
+                        "The new USIG's identity, as printed by 'keys usig', 'usig-isolated init' or the replica's log.")
         private Bytes encoded;
 
         @Override
@@ -157,13 +157,14 @@ public final class MembersCommand implements Callable<Integer> {
                 long generation = usigs.identity(pending.idOf(number)).epoch();
                 UsigIdentity identity = UsigIdentity.decode(encoded);
                 if (identity.epoch() <= generation) {
-                    throw CliException.mistake("the new USIG needs a generation above " + generation + ", not "
-                            + identity.epoch() + "; create it with --generation " + (generation + 1));
+                    throw CliException.mistake(
+                            "the new USIG needs a generation above " + generation + ", not " + identity.epoch()
+                                    + "; create it with 'keys usig' and the current cluster.yaml, or with usig-isolated and --generation "
+                                    + (generation + 1));
                 }
                 // One that the other replicas cannot verify would stop them.
-                UsigChoice.of(usigs)
-                        .find()
-                        .verifier(new UsigContext(pending.folder().usigDirectory(number), usigs.settings()), identity);
+                UsigChoice choice = UsigChoice.of(usigs);
+                choice.find().verifier(choice.contextIn(pending.folder(), pending.inForce(), number), identity);
                 pending.change().usig(number, identity);
             });
             return 0;

@@ -2,13 +2,12 @@ package dev.quorate.operator.change;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DurableWrite;
+import dev.quorate.core.UsigConfig;
 import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.operator.usig.MadeFor;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
@@ -18,17 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 
 /** Creates USIGs for the replicas of a running cluster. */
 final class NewUsigs {
     /** How often a replica may have rejoined with another counter, if the cluster had some before. */
     private static final int EPOCHS_AHEAD = 1 << 16;
-
-    /** In a counter's directory: for which epoch of the cluster it was made, its kind, and its identity; a line for each. */
-    private static final String MADE_FOR = "made-for";
-
-    private static final int MAX_MADE_FOR_BYTES = 1 << 20;
 
     private NewUsigs() {}
 
@@ -39,12 +33,12 @@ final class NewUsigs {
         boolean areFirst = replicas.stream().noneMatch(number -> Files.exists(folder.usigDirectory(number)));
         if (areFirst) {
             for (int number : replicas) {
-                note(pending, number);
+                note(pending, number, choice);
             }
             // They may have something in common, which is made only here.
             choice.find()
                     .initAll(replicas.stream()
-                            .map(number -> new UsigContext(folder.usigDirectory(number), choice.settings()))
+                            .map(number -> choice.contextIn(folder, pending.inForce(), number))
                             .toList());
         }
         for (int number : replicas) {
@@ -54,7 +48,7 @@ final class NewUsigs {
 
     /** Makes that of one replica, and adds it to the change. */
     static void make(PendingChange pending, int replica, UsigChoice choice) throws IOException, InterruptedException {
-        note(pending, replica);
+        note(pending, replica, choice);
         while (true) {
             try {
                 pending.change().usig(replica, make(pending.folder(), pending.inForce(), replica, choice));
@@ -69,21 +63,24 @@ final class NewUsigs {
     }
 
     /** What is made now is of no use if nothing comes of the change. */
-    private static void note(PendingChange pending, int replica) throws IOException {
-        Path directory = pending.folder().usigDirectory(replica);
-        if (madeBefore(directory, pending.inForce()).isEmpty()) {
-            pending.made().add(Files.exists(directory) ? directory.resolve(MADE_FOR) : directory);
+    private static void note(PendingChange pending, int replica, UsigChoice choice) throws IOException {
+        UsigContext context = choice.contextIn(pending.folder(), pending.inForce(), replica);
+        Path directory = context.directory();
+        if (!Files.exists(directory)) {
+            pending.undo().add(() -> {
+                if (Files.exists(directory)) {
+                    choice.remove(context);
+                }
+            });
+        } else if (madeBefore(directory, pending.inForce()).isEmpty()) {
+            pending.made(MadeFor.file(directory));
         }
     }
 
-    /** The lines of {@link #MADE_FOR}; none unless the counter there was made for the next change. */
-    private static List<String> madeBefore(Path directory, ClusterConfig inForce) throws IOException {
-        Path file = directory.resolve(MADE_FOR);
-        List<String> lines = Files.exists(file)
-                ? TextFiles.read(file, MAX_MADE_FOR_BYTES).lines().toList()
-                : List.of();
-        String next = String.valueOf(inForce.epoch().number() + 1);
-        return lines.size() == 3 && lines.get(0).equals(next) ? lines : List.of();
+    /** Empty unless the USIG there was made for the next change. */
+    private static Optional<MadeFor> madeBefore(Path directory, ClusterConfig inForce) throws IOException {
+        return MadeFor.in(directory)
+                .filter(note -> note.epoch() == inForce.epoch().number() + 1);
     }
 
     /**
@@ -93,26 +90,54 @@ final class NewUsigs {
      */
     static UsigIdentity make(ClusterFolder folder, ClusterConfig inForce, int replica, UsigChoice choice)
             throws IOException {
-        Path directory = folder.usigDirectory(replica);
-        Path file = directory.resolve(MADE_FOR);
-        long epoch = inForce.epoch().number() + 1;
-        String kind = choice.provider() + " " + new TreeMap<>(choice.settings());
-        List<String> before = madeBefore(directory, inForce);
-        if (!before.isEmpty()) {
-            if (!before.get(1).equals(kind)) {
+        UsigContext context = choice.contextIn(folder, inForce, replica);
+        Path directory = context.directory();
+        Optional<MadeFor> before = madeBefore(directory, inForce);
+        if (before.isPresent()) {
+            if (!before.get().kind().equals(MadeFor.kindOf(choice))) {
                 throw CliException.mistake("replica " + replica
                         + " has a USIG of another kind for its next reconfiguration; if nobody will apply that one, delete "
-                        + file);
+                        + MadeFor.file(directory));
             }
-            return UsigIdentity.decode(Bytes.fromHex(before.get(2)));
+            return before.get().identity();
         }
         KeyFiles.hideFromGit(folder.path());
-        UsigIdentity made = renew(choice.find(), new UsigContext(directory, choice.settings()), epoch);
-        Files.createDirectories(directory);
-        DurableWrite.FOLDER_FILE.replace(
-                file, epoch + "\n" + kind + "\n" + made.encode().toHex() + "\n");
+        long epoch = inForce.epoch().number() + 1;
+        UsigIdentity made =
+                inForce.usig().isPresent() && inForce.replicaNumbered(replica).isPresent()
+                        ? replaceLost(inForce, replica, choice, context)
+                        : renew(choice.find(), context, epoch);
+        new MadeFor(epoch, MadeFor.kindOf(choice), made).write(directory);
         PrivateFiles.giveToFolderOwner(directory);
         return made;
+    }
+
+    /** Creates a USIG for a member. Unlike {@code renew}, {@code init} cannot destroy one that still exists. */
+    private static UsigIdentity replaceLost(ClusterConfig inForce, int replica, UsigChoice choice, UsigContext context)
+            throws IOException {
+        UsigConfig usigs = inForce.usig().orElseThrow();
+        if (!choice.equals(UsigChoice.of(usigs))) {
+            throw CliException.mistake("replica " + replica + " needs the cluster's kind of USIG, "
+                    + MadeFor.kindOf(UsigChoice.of(usigs)) + "; leave out the options that choose another");
+        } else if (choice.provider().equals("hmac")) {
+            throw CliException.mistake("an hmac USIG is replaced without a command: copy usig.secret from another"
+                    + " replica into " + context.directory() + ", move the store away, and start the replica");
+        } else if (choice.provider().equals("isolated") && choice.settings().containsKey("socket")) {
+            throw CliException.mistake(
+                    "only the USIG's own user can replace it, with 'usig-isolated init --generation'");
+        }
+        long lost = usigs.identity(ClusterFolder.replica(inForce, replica).id()).epoch();
+        try {
+            return choice.find().init(context, lost + 1);
+        } catch (UsigStateException e) {
+            if (e.reason() != Reason.ALREADY_INITIALISED && e.reason() != Reason.IN_USE) {
+                throw e;
+            }
+            throw CliException.mistake(
+                    "replica " + replica + " has a USIG, which must not be replaced. If it is damaged, or the replica"
+                            + " cannot rejoin with it, stop the replica and run 'usig remove' first",
+                    e);
+        }
     }
 
     /** In a later epoch than those that the replica had before: its store may still know how far they were. */

@@ -125,7 +125,7 @@ final class Newcomer {
         PublicKey made = pending.newKey(pending.folder().replicaKey(number), key);
         if (key == null) {
             pending.folder().neverStarted(number);
-            pending.made().add(pending.folder().firstStart(number));
+            pending.made(pending.folder().firstStart(number));
         }
         if (pending.inForce().usig().isPresent()) {
             addUsig(pending, UsigChoice.of(pending.inForce().usig().get()));

@@ -9,6 +9,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.Waiting;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ import java.util.Set;
  * A change that is being made.
  *
  * @param answers of the replicas that run
- * @param made files and directories that are of no use if nothing comes of it
+ * @param undo deletes the files and USIGs that are of no use if nothing comes of it
  * @param provenKeys keys that are not in the directory, but have signed a card
  */
 record PendingChange(
@@ -29,7 +30,7 @@ record PendingChange(
         ClusterConfig inForce,
         Map<ReplicaId, ReplicaStatus> answers,
         ClusterChange change,
-        List<Path> made,
+        List<Closeable> undo,
         Set<PublicKey> provenKeys,
         Waiting waiting) {
     /** The id of the replica with that number. */
@@ -61,20 +62,20 @@ record PendingChange(
             return new PublicKey(inForce.signatureScheme(), madeElsewhere);
         }
         PublicKey key = ClusterFolder.newKey(file, inForce.signatureScheme());
-        made.add(file);
+        made(file);
         return key;
+    }
+
+    /** Notes a file that is of no use if nothing comes of the change. */
+    void made(Path file) {
+        undo.add(() -> Files.deleteIfExists(file));
     }
 
     /** Nothing comes of it: deletes what was made. */
     void discard() {
         try {
-            for (Path each : made) {
-                if (Files.isDirectory(each)) {
-                    for (Path file : PrivateFiles.list(each)) {
-                        Files.delete(file);
-                    }
-                }
-                Files.deleteIfExists(each);
+            for (Closeable step : undo) {
+                step.close();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,11 +1,17 @@
 package dev.quorate.operator.cli;
 
+import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +91,30 @@ public record UsigChoice(String provider, Map<String, String> settings) {
         Map<String, String> all = new TreeMap<>(settings);
         all.putAll(more);
         return new UsigChoice(provider, all);
+    }
+
+    /** Returns the context of a replica's USIG in a cluster directory. */
+    public UsigContext contextIn(ClusterFolder folder, ClusterConfig config, int replica) {
+        return new UsigContext(folder.usigDirectory(replica), settings).forReplica(config.clusterId(), replica);
+    }
+
+    /** Deletes a USIG: first what its provider keeps elsewhere, then its directory. Returns the provider's report. */
+    public List<String> remove(UsigContext context) throws IOException {
+        List<String> removed = List.of();
+        try {
+            removed = find().remove(context);
+        } catch (UsigStateException e) {
+            if (e.reason() != UsigStateException.Reason.NOT_INITIALISED) {
+                throw e;
+            }
+        }
+        if (PrivateFiles.exists(context.directory())) {
+            for (Path file : PrivateFiles.list(context.directory())) { // The directory may be a link.
+                Scratch.deleteTree(file);
+            }
+            Files.delete(context.directory());
+        }
+        return removed;
     }
 
     /** See {@link UsigProvider#describe}. */

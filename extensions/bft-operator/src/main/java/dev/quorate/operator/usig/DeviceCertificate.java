@@ -25,7 +25,7 @@ public final class DeviceCertificate {
     }
 
     /** Gives the certificates, if any, to a USIG that has been made. */
-    public void giveTo(UsigChoice choice, Path directory) throws IOException {
+    public void giveTo(UsigChoice choice, UsigContext context) throws IOException {
         if (file == null) {
             return;
         }
@@ -34,10 +34,10 @@ public final class DeviceCertificate {
                     .enrolment()
                     .orElseThrow(() -> CliException.mistake(
                             "the USIG '" + choice.provider() + "' has no device: leave out --ek-certificate"))
-                    .useCertificates(new UsigContext(directory, choice.settings()), read());
+                    .useCertificates(context, read());
         } catch (IllegalArgumentException e) {
             throw CliException.mistake(e.getMessage(), e);
         }
-        PrivateFiles.giveToFolderOwner(directory);
+        PrivateFiles.giveToFolderOwner(context.directory());
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.UsigChoice;
-import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
@@ -74,10 +73,7 @@ public record UsigClaim(String name, Bytes replicaKey, UsigIdentity identity, By
     public static Path writeEvidence(
             ClusterFolder folder, ClusterConfig config, int replica, UsigIdentity made, UsigChoice choice)
             throws IOException {
-        Bytes evidence = choice.find()
-                .enrolment()
-                .orElseThrow()
-                .evidence(new UsigContext(folder.usigDirectory(replica), choice.settings()));
+        Bytes evidence = choice.find().enrolment().orElseThrow().evidence(choice.contextIn(folder, config, replica));
         Bytes key =
                 config.replicaNumbered(replica).map(its -> its.key().encoded()).orElse(Bytes.EMPTY);
         UsigClaim claim = new UsigClaim("replica-" + replica, key, made, evidence);

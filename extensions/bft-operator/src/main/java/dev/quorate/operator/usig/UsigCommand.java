@@ -1,24 +1,32 @@
 package dev.quorate.operator.usig;
 
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.cli.UsigChoice;
+import dev.quorate.usig.UsigContext;
+import dev.quorate.usig.UsigProvider;
+import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code usig}: enrols and removes hardware USIGs. */
+/** {@code usig}: enrols hardware USIGs, and removes those of any kind. */
 @Command(
         name = "usig",
         description = "Verify that another party's USIG is in a genuine device, such as a TPM, or remove your own.",
@@ -49,7 +57,7 @@ public final class UsigCommand implements Runnable {
         if (own.isEmpty()) {
             throw CliException.mistake(
                     path + " has no USIG in a device; use the directory in which 'card' or 'keys usig' created one."
-                            + " A software USIG cannot be verified, and goes away with its directory");
+                            + " A USIG without an enrolment cannot be verified");
         }
         return own;
     }
@@ -136,7 +144,9 @@ public final class UsigCommand implements Runnable {
     }
 
     /** {@code usig remove}. */
-    @Command(name = "remove", description = "Permanently delete your USIG from its device. Stop its replica first.")
+    @Command(
+            name = "remove",
+            description = "Permanently delete your USIG, also from its device. Stop its replica first.")
     static final class Remove implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
@@ -148,7 +158,7 @@ public final class UsigCommand implements Runnable {
                 index = "1",
                 arity = "0..1",
                 paramLabel = "N",
-                description = "The replica's number, if DIR has several USIGs.")
+                description = "The replica's number, if DIR has several USIGs or has lost usig-N.")
         private Integer number;
 
         @Option(
@@ -156,43 +166,63 @@ public final class UsigCommand implements Runnable {
                 description = "Confirm the deletion. Without this, the command only shows what it would delete.")
         private boolean isConfirmed;
 
+        @Mixin
+        private UsigOptions typed;
+
         @Override
         public Integer call() throws IOException {
-            OwnUsig usig = chosen();
+            UsigDirectory usig = chosen();
+            UsigChoice choice = typed.choiceOr(usig.choice())
+                    .orElseThrow(() -> CliException.mistake("no file in " + path + " names the provider of "
+                            + usig.path() + "; name it with --usig, and give its settings with --usig-setting"));
+            UsigContext context = usig.context(choice.settings());
+            UsigProvider provider = choice.find();
             if (!isConfirmed) {
-                throw CliException.mistake("nothing has been changed: this would delete the key and the counter of "
-                        + usig.claim().name() + " from their device, and " + usig.directory()
-                        + ". The replica could never vote with them again. To do that, add --yes");
+                throw CliException.mistake("nothing has been changed: this would delete " + usig.path()
+                        + ", and the key and the counter wherever the provider " + choice.provider()
+                        + " keeps them. The replica could never vote with them again. To do that, add --yes");
             }
+            requireClosed(provider, context);
+            boolean hadDirectory = PrivateFiles.exists(usig.path());
+            List<String> removed = choice.remove(context);
             PrintWriter out = spec.commandLine().getOut();
-            usig.claim().provider().remove(usig.context()).forEach(out::println);
-            deleteDirectory(usig.directory());
-            out.println("Deleted " + usig.directory() + ".");
+            removed.forEach(line -> out.println(Text.escape(line)));
+            if (removed.isEmpty()) {
+                out.println("The provider " + choice.provider() + " has deleted nothing outside " + usig.path() + ".");
+            }
+            if (hadDirectory) {
+                out.println("Deleted " + usig.path() + ".");
+            }
             return 0;
         }
 
-        private OwnUsig chosen() throws IOException {
-            List<OwnUsig> all = ownUsigs(path);
-            List<OwnUsig> chosen = all.stream()
-                    .filter(usig -> number == null || usig.directory().endsWith("usig-" + number))
-                    .toList();
-            if (chosen.size() != 1) {
-                throw CliException.mistake(path + " has "
-                        + all.stream()
-                                .map(usig -> usig.directory().getFileName())
-                                .toList()
-                        + "; give the N of usig-N, or no number if there is only one");
+        /** A provider that keeps nothing outside its directory has no {@code remove} that would refuse. */
+        private static void requireClosed(UsigProvider provider, UsigContext context) throws UsigStateException {
+            try {
+                provider.open(context, Optional.empty()).close();
+            } catch (IOException | RuntimeException e) {
+                if (e instanceof UsigStateException state && state.reason() == UsigStateException.Reason.IN_USE) {
+                    throw state;
+                }
+                // A USIG that is damaged or lost can still be removed.
             }
-            return chosen.get(0);
         }
 
-        private static void deleteDirectory(Path directory) throws IOException {
-            if (Files.exists(directory)) {
-                for (Path file : PrivateFiles.list(directory)) {
-                    Files.delete(file);
-                }
-                Files.delete(directory);
+        private UsigDirectory chosen() throws IOException {
+            requireFolder(path);
+            if (number != null) {
+                return new UsigDirectory(new ClusterFolder(path), OptionalInt.of(number));
             }
+            List<UsigDirectory> all = UsigDirectory.in(path);
+            if (all.size() != 1) {
+                throw CliException.mistake(path + " has "
+                        + (all.isEmpty()
+                                ? "no USIG; if it has lost usig-N, give that N"
+                                : all.stream()
+                                                .map(usig -> usig.path().getFileName())
+                                                .toList() + "; give the N of usig-N"));
+            }
+            return all.get(0);
         }
     }
 }

@@ -65,9 +65,14 @@ public final class UsigOptions {
 
     /** The choice of USIGs for a cluster that may have some already, which are all of one kind. */
     public UsigChoice choiceIn(ClusterConfig config) {
-        return name == null && config.usig().isPresent()
-                ? UsigChoice.of(config.usig().get()).with(typedSettings())
-                : choice(Protocol.MINBFT).orElseThrow();
+        return choiceOr(config.usig().map(UsigChoice::of))
+                .or(() -> choice(Protocol.MINBFT))
+                .orElseThrow();
+    }
+
+    /** The typed provider, or else {@code known} with the typed settings. */
+    Optional<UsigChoice> choiceOr(Optional<UsigChoice> known) {
+        return name == null ? known.map(its -> its.with(typedSettings())) : choice(Protocol.MINBFT);
     }
 
     private Map<String, String> typedSettings() {
