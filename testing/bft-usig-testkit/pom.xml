@@ -51,5 +51,10 @@
       <artifactId>bft-transport</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-operator</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -71,6 +71,7 @@ class SharedFixtureTest {
                                 "Edit",
                                 "GuideTerminal",
                                 "InspectingTest",
+                                "LostUsigGuideTest",
                                 "ReceiptBordersTest",
                                 "OldSignaturesTest",
                                 "EditedAnswersTest",

@@ -71,7 +71,7 @@ record Card(long epoch, PrivateKey key, long confirmed, List<Digest> unconfirmed
         if (!Arrays.equals(Digest.sha256(content).toArray(), Arrays.copyOfRange(all, content.length, all.length))) {
             throw new UsigStateException(
                     UsigStateException.Reason.CORRUPT,
-                    file(directory) + " is damaged. Move the replica's store away, and it rejoins");
+                    file(directory) + " is damaged. Replace the USIG as if it were lost");
         }
         ByteBuffer in = ByteBuffer.wrap(content);
         long epoch = in.getLong();

@@ -37,7 +37,7 @@ class CardClusterTest {
     }
 
     @Test
-    void itSurvivesARestartOfAllAndALostDisk() throws IOException {
+    void itSurvivesARestartOfAllAndALostStore() throws IOException {
         assertThat(addOne()).isEqualTo(1);
         cluster.killAll();
         cluster.startAll();
@@ -45,7 +45,6 @@ class CardClusterTest {
 
         cluster.kill(2);
         delete(cluster.folder().storeDirectory(2));
-        delete(cluster.folder().usigDirectory(2));
         Replica again = cluster.start(2);
         cluster.await("the rejoin", () -> again.status().health().isReady());
         cluster.kill(1);
@@ -54,11 +53,11 @@ class CardClusterTest {
     }
 
     @Test
-    void anIdleReplicaStopsWhenItsUsigDirectoryIsDeleted() throws IOException {
+    void anIdleReplicaStopsWhenItsCardIsGone() throws IOException {
         cluster.allowHalts();
         cluster.awaitCaughtUp();
 
-        delete(cluster.folder().usigDirectory(2));
+        Files.delete(Card.file(cluster.folder().usigDirectory(2)));
 
         assertThat(cluster.awaitHalt(2)).hasStackTraceContaining("unmounted while its USIG was open");
     }

@@ -10,7 +10,9 @@ import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigDurability;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +96,14 @@ final class CardUsig implements Usig {
     @Override
     public UsigDurability durability() {
         return UsigDurability.DURABLE;
+    }
+
+    /** Lets an idle replica notice that the card is gone. Not synchronized, because createUi may be waiting for the card. */
+    @Override
+    public void inspect() throws IOException {
+        if (!Files.exists(Card.file(directory))) {
+            throw UsigStateException.vanished(Card.file(directory));
+        }
     }
 
     @Override

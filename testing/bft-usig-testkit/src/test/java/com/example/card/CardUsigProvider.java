@@ -3,6 +3,7 @@ package com.example.card;
 import dev.quorate.crypto.DirectoryLock;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
@@ -41,28 +42,35 @@ public final class CardUsigProvider implements UsigProvider {
                 throw new UsigStateException(
                         Reason.ALREADY_INITIALISED, "there is a card in " + context.directory() + " already");
             }
-            return begin(context, epoch);
+            return begin(context, epoch, newKey());
         }
     }
 
+    /** Keeps the key, by which {@link #mayFollow} recognises the card. */
     @Override
     public UsigIdentity renew(UsigContext context, long epoch) throws IOException {
         requireCard(context);
         DirectoryLock lock = lock(context);
         try (lock) {
+            Card card;
             try {
-                if (epoch <= Card.read(context.directory()).epoch()) {
-                    throw new IllegalArgumentException("the card has reached epoch " + epoch + " already");
-                }
+                card = Card.read(context.directory());
             } catch (UsigStateException damaged) {
-                // A new epoch is the remedy for that.
+                return begin(context, epoch, newKey()); // The administrators must accept this key.
             }
-            return begin(context, epoch);
+            if (epoch <= card.epoch()) {
+                throw new IllegalArgumentException("the card has reached epoch " + epoch + " already");
+            }
+            return begin(context, epoch, card.key());
         }
     }
 
-    private UsigIdentity begin(UsigContext context, long epoch) throws IOException {
-        Card card = new Card(epoch, scheme.generate(new SecureRandom()), 0, List.of());
+    private PrivateKey newKey() {
+        return scheme.generate(new SecureRandom());
+    }
+
+    private UsigIdentity begin(UsigContext context, long epoch, PrivateKey key) throws IOException {
+        Card card = new Card(epoch, key, 0, List.of());
         card.write(context.directory());
         return card.identity();
     }
@@ -90,13 +98,12 @@ public final class CardUsigProvider implements UsigProvider {
         return log.epoch() > card.epoch() || (log.epoch() == card.epoch() && log.counter() > card.last());
     }
 
-    /**
-     * A card in a file cannot prove what it is. For a real device, verify the attestation of {@code now}, or return false: otherwise a
-     * compromised replica can rejoin with a key of its own, and forge UIs.
-     */
+    /** Accepts only the known key. Any other could be a software key, with which a compromised replica forges UIs. */
     @Override
     public boolean mayFollow(UsigContext context, UsigIdentity before, UsigIdentity now) {
-        return true;
+        return now.provider().equals(NAME)
+                && now.key().equals(before.key())
+                && now.attestation().isEmpty();
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.quorate.usig.testkit;
 import static dev.quorate.usig.testkit.Workbench.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
@@ -117,7 +116,9 @@ public interface CounterContract extends HasWorkbench {
         Usig usig = bench().open(context);
         int max = usig.maxUnconfirmed();
         assertThat(max).isPositive();
-        assumeTrue(max <= bench().loop(10_000), "maxUnconfirmed() is more than a loop may make");
+        bench().skipUnless(
+                        max <= bench().loop(10_000),
+                        "that createUi refuses to exceed maxUnconfirmed(), which is more than a loop may create");
         List<IssuedUi> created = Workbench.create(usig, max);
         assertThatThrownBy(() -> usig.createUi(message(0)), "createUi must refuse to exceed maxUnconfirmed()")
                 .isInstanceOf(IllegalStateException.class);
@@ -146,7 +147,9 @@ public interface CounterContract extends HasWorkbench {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
         int each = Math.min(bench().loop(400), usig.maxUnconfirmed()) / 4;
-        assumeTrue(each > 0, "maxUnconfirmed() is too low for this test");
+        bench().skipUnless(
+                        each > 0,
+                        "that concurrent callers get different counters. The test needs a maxUnconfirmed() of at least 4");
         List<Callable<List<IssuedUi>>> tasks = new ArrayList<>();
         CyclicBarrier together = new CyclicBarrier(4);
         for (int thread = 0; thread < 4; thread++) {

@@ -66,6 +66,10 @@ final class CrashSweep {
         assertThat(finished && steps == 0)
                 .as("createUi succeeds although cutOffAfter allows it no step")
                 .isFalse();
+        if (!finished) {
+            bench.cutOffAfter(trial.context(), MAX_STEPS); // The device answers again.
+            Expectations.assertIssuesNoMore(trial.usig());
+        }
         crash.hit(trial);
         return finished;
     }

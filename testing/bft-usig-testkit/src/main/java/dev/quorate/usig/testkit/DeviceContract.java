@@ -1,6 +1,7 @@
 package dev.quorate.usig.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.usig.KnownCounter;
@@ -8,6 +9,7 @@ import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigDurability;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +44,7 @@ public interface DeviceContract extends HasWorkbench {
         Trial trial = new Trial(bench());
         for (boolean beforeTheCall : new boolean[] {true, false, false, false}) {
             if (createInterrupted(trial, beforeTheCall).isPresent()) {
-                assertIssuesNoMore(trial.usig());
+                Expectations.assertIssuesNoMore(trial.usig());
             }
             trial.close();
             trial.recover("an interrupt");
@@ -67,15 +69,6 @@ public interface DeviceContract extends HasWorkbench {
             caller.interrupt();
         }
         return Expectations.resultOf(task);
-    }
-
-    private static void assertIssuesNoMore(Usig usig) {
-        try {
-            usig.createUi(Workbench.message(0));
-        } catch (IOException | IllegalStateException expected) {
-            return;
-        }
-        throw new AssertionError("after a failed createUi, the USIG must issue nothing until it is opened again");
     }
 
     /** Only {@code createUi} moves the counter. Any other identifier would have no message, and block the stream. */
@@ -142,7 +135,12 @@ public interface DeviceContract extends HasWorkbench {
     @Test
     default void aMissingDeviceIsReportedAndGoesOnWhenItIsBack() throws Exception {
         Trial trial = new Trial(bench());
+        trial.usig().inspect();
         bench().removeDevice(trial.context());
+        if (catchThrowable(trial.usig()::inspect) == null) {
+            bench().notChecked(
+                            "that an idle replica notices a missing device. It stays 'ready' unless inspect() throws");
+        }
         assertExplained(trial.create(), "createUi without the device");
         trial.close();
         IOException refusal = assertExplained(trial.tryToRecover(), "opening without the device");
@@ -161,7 +159,20 @@ public interface DeviceContract extends HasWorkbench {
         bench().removeDevice(trial.context());
         assertExplained(trial.create(), "createUi without the device");
         bench().start(trial.context());
-        assertIssuesNoMore(trial.usig());
+        Expectations.assertIssuesNoMore(trial.usig());
+    }
+
+    /** Makes a call fail without any hook, if the USIG opens a file for each identifier. */
+    @Test
+    default void aFailedUsigStaysFailedWhenItsDirectoryIsBack() throws Exception {
+        Trial trial = new Trial(bench());
+        Path directory = trial.context().directory();
+        Path away = bench().nowhere().directory();
+        assumeTrue(directory.toFile().renameTo(away.toFile()), "the directory of the open USIG cannot be moved");
+        Throwable failure = catchThrowable(() -> trial.usig().createUi(Workbench.message(-1)));
+        boolean isBack = away.toFile().renameTo(directory.toFile());
+        assumeTrue(isBack && failure != null, "createUi does not need the directory");
+        Expectations.assertIssuesNoMore(trial.usig());
     }
 
     /** Silently starting over would give the old counters to new messages, or change the identity unannounced. */

@@ -1,8 +1,10 @@
 package dev.quorate.usig.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.usig.IssuedUi;
+import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigVerifier;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** What several parts of the contract expect. */
 final class Expectations {
@@ -29,6 +32,23 @@ final class Expectations {
                 .map(one -> "generation " + one.ui().epoch() + ", counter "
                         + one.ui().counter() + " for " + one.message().toHex())
                 .toList();
+    }
+
+    static void assertInUse(ThrowingCallable attempt) {
+        assertThatThrownBy(attempt, "a USIG that is open must be refused with the reason IN_USE")
+                .isInstanceOfSatisfying(
+                        UsigStateException.class,
+                        e -> assertThat(e.reason()).isEqualTo(UsigStateException.Reason.IN_USE));
+    }
+
+    /** Asks several times, because a USIG that reconnects may fail once more first. */
+    static void assertIssuesNoMore(Usig usig) {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatThrownBy(
+                            () -> usig.createUi(Workbench.message(0)),
+                            "after a failed createUi, the USIG must issue nothing until it is opened again")
+                    .isInstanceOfAny(IOException.class, IllegalStateException.class);
+        }
     }
 
     static boolean needsNewEpoch(IOException failure) {

@@ -58,6 +58,10 @@ public interface RejoinContract extends HasWorkbench {
         assumeTrue(
                 bench().provider().mayFollow(peer, before, stranger),
                 "the other replicas accept no unknown key, so an administrator has to name the USIG that replaces a lost one");
+        if (stranger.attestation().isEmpty()) {
+            bench().notChecked(
+                            "that a compromised replica cannot rejoin with a key of its own. mayFollow accepts an unknown key without an attestation");
+        }
 
         List<Path> shared = new ArrayList<>();
         for (Path path : contents(own)) {

@@ -135,7 +135,7 @@ public interface RestartContract extends HasWorkbench {
     @Test
     default void u4AnOlderCopyOfItsDirectoryIsNotBelieved() throws Exception {
         UsigContext context = bench().usig();
-        UsigContext copy = new UsigContext(bench().copyOf(context.directory()), context.settings());
+        UsigContext copy = bench().copyOf(context);
         Usig usig = bench().open(context);
         Workbench.create(usig, 8);
         KnownCounter known = Workbench.known(usig).orElseThrow();

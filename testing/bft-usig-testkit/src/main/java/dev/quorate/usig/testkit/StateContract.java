@@ -89,7 +89,7 @@ public interface StateContract extends HasWorkbench {
         Workbench.create(first, 2);
         Optional<KnownCounter> known = Workbench.known(first);
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertInUse(() -> bench().open(context, known));
+            Expectations.assertInUse(() -> bench().open(context, known));
             assertThat(Workbench.create(first, 1)).hasSize(1);
         }
         assertThat(first.lastCounter()).isEqualTo(4);
@@ -100,20 +100,16 @@ public interface StateContract extends HasWorkbench {
     default void noNewEpochBeginsWhileItIsOpen() throws Exception {
         UsigContext context = bench().usig();
         Usig usig = bench().open(context);
-        assertInUse(() -> bench().provider().renew(context, usig.identity().epoch() + 1));
+        Expectations.assertInUse(
+                () -> bench().provider().renew(context, usig.identity().epoch() + 1));
         assertThat(usig.createUi(message(1)).counter()).isEqualTo(1);
-    }
-
-    private static void assertInUse(org.assertj.core.api.ThrowableAssert.ThrowingCallable attempt) {
-        assertThatThrownBy(attempt, "a USIG that is open must be refused with the reason IN_USE")
-                .isInstanceOfSatisfying(
-                        UsigStateException.class, e -> assertThat(e.reason()).isEqualTo(Reason.IN_USE));
     }
 
     @Test
     default void aSettingThatItDoesNotKnowIsRefused() throws Exception {
         UsigContext context = bench().usig();
-        UsigContext mistaken = new UsigContext(context.directory(), Map.of("no-such-setting", "1"));
+        UsigContext mistaken = new UsigContext(
+                context.directory(), Map.of("no-such-setting", "1"), context.clusterId(), context.replica());
         UsigProvider provider = bench().provider();
         assertThatThrownBy(
                         () -> provider.init(mistaken, 0),
@@ -141,12 +137,12 @@ public interface StateContract extends HasWorkbench {
                 Path name = context.directory().relativize(file);
                 byte[] whole = Files.readAllBytes(file);
                 for (byte[] damaged : damaged(whole)) {
-                    UsigContext copy = new UsigContext(bench().copyOf(context.directory()), context.settings());
+                    UsigContext copy = bench().copyOf(context);
                     Files.write(copy.directory().resolve(name), damaged);
                     assertNoHarm(
                             copy, before, known, name + " with a byte changed, or of " + damaged.length + " bytes");
                 }
-                UsigContext copy = new UsigContext(bench().copyOf(context.directory()), context.settings());
+                UsigContext copy = bench().copyOf(context);
                 Files.delete(copy.directory().resolve(name));
                 assertNoHarm(copy, before, known, name + " deleted");
             }

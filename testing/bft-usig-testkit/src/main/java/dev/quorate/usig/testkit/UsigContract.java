@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,9 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
  * a restart follows from the durability that the USIG declares.
  *
  * <p>The tests of failing devices need {@link #cutOffAfter}, {@link #losePower}, {@link #removeDevice} and {@link #clearDevice}.
- * Each is optional: without it, its tests are skipped. For a device that is slow or wears out, override {@link #maxUisInALoop}.
- * No test depends on timing.
+ * Each is optional: without it, its tests are skipped, and a line with {@code NOT CHECKED} on standard output says what may still be
+ * wrong. For a device that is slow or wears out, override {@link #maxUisInALoop}. {@link ProcessContract} starts a second JVM.
  */
+@ExtendWith(UncheckedReport.class)
 public abstract class UsigContract
         implements CertificateContract,
                 CounterContract,
@@ -37,6 +39,7 @@ public abstract class UsigContract
                 RejoinContract,
                 CrashContract,
                 DeviceContract,
+                ProcessContract,
                 HasWorkbench {
     @TempDir
     private Path folder;
@@ -69,7 +72,7 @@ public abstract class UsigContract
      * context to open: by default, a copy of the directory as it is at this instant. Instances opened earlier are not used again.
      */
     protected UsigContext crash(UsigContext context) throws Exception {
-        return new UsigContext(bench.copyOf(context.directory()), context.settings());
+        return bench.copyOf(context);
     }
 
     /**
@@ -79,7 +82,8 @@ public abstract class UsigContract
      *
      * <p>The test then calls {@code createUi} or {@code open}, and afterwards {@link #crash} or {@link #losePower}. Both
      * must lift the limit, and release what the old instance holds. The test repeats this with 0, 1, 2 and more steps, until
-     * the call succeeds.
+     * the call succeeds. After a failed {@code createUi}, it first calls this method again with many steps, and checks that
+     * the USIG stays stopped.
      *
      * @return true; the default returns false, which skips the test
      */

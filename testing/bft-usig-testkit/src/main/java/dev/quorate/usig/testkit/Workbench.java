@@ -1,7 +1,8 @@
 package dev.quorate.usig.testkit;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,11 +31,17 @@ public final class Workbench {
     private final Path folder;
     private final List<UsigContext> contexts = new ArrayList<>();
     private final List<Usig> opened = new ArrayList<>();
+    private final List<OtherProcess> processes = new ArrayList<>();
+    private final List<String> unchecked = new ArrayList<>();
+    private final Bytes clusterId;
     private int directories;
 
     Workbench(UsigContract contract, Path folder) {
         this.contract = contract;
         this.folder = folder;
+        byte[] id = new byte[16];
+        new SecureRandom().nextBytes(id);
+        this.clusterId = Bytes.wrap(id);
     }
 
     UsigProvider provider() {
@@ -42,7 +50,31 @@ public final class Workbench {
 
     /** A context whose directory does not exist. */
     UsigContext nowhere() {
-        return new UsigContext(folder.resolve("usig-" + directories++), contract.settings());
+        int number = directories++;
+        return new UsigContext(folder.resolve("usig-" + number), contract.settings()).forReplica(clusterId, number);
+    }
+
+    OtherProcess otherProcess(UsigContext context) throws IOException {
+        OtherProcess process = new OtherProcess(provider().name(), context, folder);
+        processes.add(process);
+        return process;
+    }
+
+    /** Records a property that the contract could not check, for the {@link UncheckedReport}. */
+    void notChecked(String what) {
+        unchecked.add(what);
+    }
+
+    /** Skips a test that applies to this USIG, but cannot run. */
+    void skipUnless(boolean canRun, String whatIsUnchecked) {
+        if (!canRun) {
+            notChecked(whatIsUnchecked);
+            abort("not checked: " + whatIsUnchecked);
+        }
+    }
+
+    List<String> unchecked() {
+        return unchecked;
     }
 
     /** The USIGs of a cluster of so many replicas, ready to be opened. */
@@ -97,21 +129,27 @@ public final class Workbench {
 
     UsigContext losePower(UsigContext context) throws Exception {
         Optional<UsigContext> after = contract.losePower(context);
-        assumeTrue(after.isPresent(), "override losePower to run this test");
+        skipUnless(
+                after.isPresent(),
+                "that the counter survives a power loss. A write that is not synced, as with synchronous_commit=off, goes unnoticed. Override losePower");
         contexts.add(after.get());
         return after.get();
     }
 
     void cutOffAfter(UsigContext context, int steps) throws Exception {
-        assumeTrue(contract.cutOffAfter(context, steps), "override cutOffAfter to run this test");
+        skipUnless(
+                contract.cutOffAfter(context, steps),
+                "that no counter is reused or skipped when a call fails halfway. Override cutOffAfter");
     }
 
     void removeDevice(UsigContext context) throws Exception {
-        assumeTrue(contract.removeDevice(context), "override removeDevice to run this test");
+        skipUnless(
+                contract.removeDevice(context),
+                "that a missing device is reported, and stops the USIG. Override removeDevice");
     }
 
     void clearDevice(UsigContext context) throws Exception {
-        assumeTrue(contract.clearDevice(context), "override clearDevice to run this test");
+        skipUnless(contract.clearDevice(context), "that a cleared device never starts over. Override clearDevice");
     }
 
     void afterDiskLoss(UsigContext context, UsigContext peer) throws Exception {
@@ -175,8 +213,9 @@ public final class Workbench {
         return Math.toIntExact(confirmed);
     }
 
-    /** A copy of a directory with all that is in it, as it is now. */
-    Path copyOf(Path directory) throws IOException {
+    /** The same replica's context with a copy of its directory, as it is now. */
+    UsigContext copyOf(UsigContext context) throws IOException {
+        Path directory = context.directory();
         Path copy = nowhere().directory();
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.toList()) {
@@ -188,7 +227,7 @@ public final class Workbench {
                 }
             }
         }
-        return copy;
+        return new UsigContext(copy, context.settings(), context.clusterId(), context.replica());
     }
 
     static void closeQuietly(Usig usig) {
@@ -201,6 +240,7 @@ public final class Workbench {
 
     /** Closes and stops everything, also after a failure in between. */
     void close() throws Exception {
+        processes.forEach(OtherProcess::close);
         opened.forEach(Workbench::closeQuietly);
         for (UsigContext context : contexts) {
             contract.stop(context);

@@ -3,6 +3,7 @@ package dev.quorate.usig.testkit;
 import static java.util.Map.entry;
 
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
@@ -12,17 +13,23 @@ import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigStateException.Reason;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The {@link Defects} that {@link CrashContract} and {@link DeviceContract} have to notice. */
+/** The {@link Defects} that {@link CrashContract}, {@link DeviceContract} and {@link ProcessContract} have to notice. */
 final class DeviceDefects {
     private DeviceDefects() {}
 
     static Map<String, Defect> all() {
         return Map.ofEntries(
+                entry("anotherProcessIsRefusedWhileItIsOpen", locksOnlyThisProcess()),
+                entry("eachProcessContinuesWhereAnotherStopped", cachesItsCounter()),
+                entry("aPowerLossAfterACallLosesNothing", doesNotSync()),
+                entry("aFailedUsigStaysFailedWhenItsDirectoryIsBack", goesOnAfterAFailedWrite()),
                 entry("aKillAfterAnyStepLeavesNoGap", forgetsTheLastIdentifier()),
                 entry("aPowerLossAfterAnyStepLeavesNoGap", jumpsAfterAPowerLoss()),
                 entry("aSecondKillDuringRecoveryLeavesNoGap", jumpsAfterAFailedRecovery()),
@@ -53,6 +60,85 @@ final class DeviceDefects {
             UsigIdentity renew(UsigProvider sound, UsigContext context, long epoch) throws IOException {
                 BrokenUsigProvider.device.lostPower = false;
                 return sound.renew(context, epoch);
+            }
+        };
+    }
+
+    /** Closing any channel to a file releases the process's locks on it. */
+    private static Defect locksOnlyThisProcess() {
+        return new Defect() {
+            @Override
+            Usig open(UsigProvider sound, UsigContext context, Optional<KnownCounter> known) throws IOException {
+                Usig usig = sound.open(context, known);
+                for (Path file : PrivateFiles.list(context.directory())) {
+                    Files.newByteChannel(file).close();
+                }
+                return usig;
+            }
+        };
+    }
+
+    private static Defect cachesItsCounter() {
+        return new Defect() {
+            private long cached;
+
+            @Override
+            Usig open(UsigProvider sound, UsigContext context, Optional<KnownCounter> known) throws IOException {
+                return new ForwardingUsig(sound.open(context, known)) {
+                    @Override
+                    public long lastCounter() {
+                        return cached;
+                    }
+                };
+            }
+
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                cached++;
+                return sound.createUi(message);
+            }
+        };
+    }
+
+    /** A power loss undoes the last write. */
+    private static Defect doesNotSync() {
+        return new Defect() {
+            private Path state;
+            private byte[] before;
+
+            @Override
+            Usig open(UsigProvider sound, UsigContext context, Optional<KnownCounter> known) throws IOException {
+                state = context.directory().resolve("usig.state");
+                if (BrokenUsigProvider.device.lostPower) {
+                    Files.write(state, before);
+                }
+                return sound.open(context, known);
+            }
+
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                before = Files.readAllBytes(state);
+                return sound.createUi(message);
+            }
+        };
+    }
+
+    private static Defect goesOnAfterAFailedWrite() {
+        return new Defect() {
+            private Path directory;
+
+            @Override
+            Usig open(UsigProvider sound, UsigContext context, Optional<KnownCounter> known) throws IOException {
+                directory = context.directory();
+                return sound.open(context, known);
+            }
+
+            @Override
+            UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
+                if (Files.notExists(directory)) {
+                    throw new IOException("the write has failed");
+                }
+                return sound.createUi(message);
             }
         };
     }
@@ -191,7 +277,7 @@ final class DeviceDefects {
         };
     }
 
-    private static Defect reconnects() {
+    static Defect reconnects() {
         return new Defect() {
             @Override
             UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {

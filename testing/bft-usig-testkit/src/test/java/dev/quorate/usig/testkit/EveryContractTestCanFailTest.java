@@ -1,5 +1,6 @@
 package dev.quorate.usig.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
@@ -8,7 +9,10 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigIdentity;
+import dev.quorate.usig.UsigProvider;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
@@ -112,6 +116,46 @@ class EveryContractTestCanFailTest {
         assertThat(failures(selectMethod(BrokenUsig.class, test))).isEmpty();
         BrokenUsigProvider.defect = Defects.all().get(test);
         assertThat(failures(selectMethod(BrokenUsig.class, test))).containsOnlyKeys(test);
+    }
+
+    @Test
+    void aUsigThatGoesOnAfterAFailedStepIsNoticed() {
+        String test = "aKillAfterAnyStepLeavesNoGap";
+        BrokenUsigProvider.defect = DeviceDefects.reconnects();
+        assertThat(failures(selectMethod(BrokenUsig.class, test)).get(test)).hasMessageContaining("must issue nothing");
+    }
+
+    /** The device of this provider exists only in the tests' JVM. Not a test by itself. */
+    static class WithoutHooks extends UsigContract {
+        @Override
+        protected UsigProvider provider() {
+            return new BrokenUsigProvider() {
+                @Override
+                public String name() {
+                    return "simulated";
+                }
+            };
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "aPowerLossAfterACallLosesNothing, synchronous_commit=off",
+        "aKillAfterAnyStepLeavesNoGap, Override cutOffAfter",
+        "aReplicaThatLostItsDiskRejoins, mayFollow accepts an unknown key",
+        "anotherProcessIsRefusedWhileItIsOpen, hold across processes"
+    })
+    void whatCannotBeCheckedIsPrinted(String test, String expected) {
+        BrokenUsigProvider.device = new Device();
+        PrintStream before = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, UTF_8));
+        try {
+            assertThat(failures(selectMethod(WithoutHooks.class, test))).isEmpty();
+        } finally {
+            System.setOut(before);
+        }
+        assertThat(printed.toString(UTF_8)).contains("NOT CHECKED", expected);
     }
 
     /** The guide promises this figure to authors whose devices are slow or wear out. */
