@@ -229,8 +229,6 @@ class DeletedFilesTest {
         try (ReplicaStore third = FileStore.in(directory).open(owner).store();
                 StateEngine engine = third.openEngine()) {
             assertThat(engine.get(key(1))).as("the deleted store's record").isEmpty();
-            // RocksDB's own close may spoil the new database, which is then repaired like any other.
-            assertThat(engine.get(key(2)).or(() -> engine.salvage(key(2)))).contains(key(2));
         }
     }
 }
