@@ -114,6 +114,12 @@ final class Shell {
         }
         List<String> args = new ArrayList<>(List.of(command, "--client", String.valueOf(client), folder.toString()));
         args.addAll(rest);
-        return commands().execute(args.toArray(String[]::new));
+        CommandLine commands = commands();
+        int code = commands.execute(args.toArray(String[]::new));
+        CommandLine parsed = commands.getSubcommands().get(command);
+        if (code == 0 && rest.size() > 1 && (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested())) {
+            throw CliException.mistake("nothing was done: put -- before a key or value that begins with -");
+        }
+        return code;
     }
 }

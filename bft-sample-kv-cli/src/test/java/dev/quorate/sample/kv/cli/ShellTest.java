@@ -151,6 +151,8 @@ class ShellTest {
         put k v\\       | must not end with a backslash
         put k -         | standard input holds the shell's commands
         put k --file -  | standard input holds the shell's commands
+        put k "-high"   | put -- before a key or value
+        put k -V        | put -- before a key or value
         put --hex 00 x  | is not hexadecimal
         """)
     void aScriptStopsAtItsFirstInvalidLine(String line, String message) throws Exception {
@@ -193,6 +195,10 @@ class ShellTest {
 
         assertThat(piped(value, "put", folder.toString(), "k", "-").exitCode()).isZero();
         assertThat(stored("k")).isEqualTo(value);
+        assertThat(piped(value, "put", folder.toString(), "named", "--file", "/dev/stdin")
+                        .exitCode())
+                .isZero();
+        assertThat(stored("named")).isEqualTo(value);
     }
 
     @Test
@@ -240,7 +246,9 @@ class ShellTest {
     /** Runs a script in this process. */
     private Cli.Ended script(String text) throws IOException {
         StringWriter err = new StringWriter();
-        CommandLine parent = new CommandLine(new KvCommand()).setErr(new PrintWriter(err, true));
+        CommandLine parent = new CommandLine(new KvCommand())
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(err, true));
         Shell shell = new Shell(folder, 0, new ClientKey.Shared(config, cluster.client(0)), parent);
         return new Cli.Ended(shell.run(new ShellWords(new StringReader(text)), true), "", err.toString());
     }
