@@ -1,40 +1,171 @@
 package dev.quorate.core.driver;
 
-import java.util.concurrent.atomic.AtomicLong;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.request.FairQueue;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Keeps fast reads from starving ordered calls. Declining a read takes no service time. Its client then has it ordered, which shares
- * the service fairly. All times are measured, in nanoseconds.
+ * The fast and local reads that wait for the service (docs/internals/links.md, "Slow services"). Clients take turns by the time that their
+ * reads have taken. All times are measured, in nanoseconds. Thread-safe.
  *
- * <p>A read is declined if the reads ahead of it in the queue have used up the allowance. If a single read exceeds the allowance while
- * a batch waits, further reads are declined for the length of the excess.
+ * <p>A read that keeps other work waiting runs up a <i>debt</i>, which passing time repays. Up to one slice of each read goes to a debt
+ * of all readers, who let other work go first while that exceeds a slice. The rest goes to a debt of the long readers, who rest until it is
+ * repaid. So one long read delays the reads of other clients only by its own length.
+ *
+ * <p>Bound: the reads that the protocol has admitted.
  */
 final class ReadShare {
-    /** The moment at which a read joined the queue. */
-    record Place(long spentNanos, long batches) {}
+    /** So many slices make {@code clientRetryMillis}. */
+    private static final int SLICES_IN_A_RETRY = 8;
+    /** While other work runs, debt is repaid this many times more slowly. */
+    private static final int WORK_PER_READ = 5;
 
-    private final AtomicLong spentNanos = new AtomicLong();
-    private final AtomicLong batches = new AtomicLong();
+    static final class Waiting {
+        final Effect.Read read;
+        final Consumer<Event> done;
+        /** The number of the last task before it, whose effects it must see. */
+        private final long lastTask;
 
-    // Confined to the service's lane.
-    private long restBeganAt;
-    private long restNanos;
+        private final long since;
 
-    void onBatchQueued() {
-        batches.incrementAndGet();
+        private Waiting(Effect.Read read, Consumer<Event> done, long lastTask, long since) {
+            this.read = read;
+            this.done = done;
+            this.lastTask = lastTask;
+            this.since = since;
+        }
+
+        private ClientId client() {
+            return read.read().client();
+        }
     }
 
-    Place onReadQueued() {
-        return new Place(spentNanos.get(), batches.get());
+    private final Supplier<Limits> limits;
+    /** Those behind other tasks. */
+    private final Deque<Waiting> arrived = new ArrayDeque<>();
+
+    /** The clients that have added to {@link #longDebt}. */
+    private final Set<ClientId> resting = new TreeSet<>();
+
+    private FairQueue<Waiting> ready = new FairQueue<>();
+    private long tasksQueued;
+    private long tasksBegun;
+    private boolean isInTask;
+    private boolean hasTurn;
+    private long commonDebt;
+    private long longDebt;
+    private long repaidAt;
+
+    ReadShare(Supplier<Limits> limits) {
+        this.limits = limits;
     }
 
-    boolean declines(Place read, long now, long allowance) {
-        return spentNanos.get() - read.spentNanos() > allowance || (restNanos > 0 && now - restBeganAt < restNanos);
+    synchronized void add(Effect.Read read, Consumer<Event> done, long now) {
+        arrived.add(new Waiting(read, done, tasksQueued, now));
     }
 
-    void onRead(Place read, long began, long now, long allowance) {
-        spentNanos.addAndGet(now - began);
-        restBeganAt = now;
-        restNanos = batches.get() > read.batches() ? now - began - allowance : 0;
+    /** The tasks that have not begun were dropped, and a turn may have been among them. */
+    synchronized void drop() {
+        arrived.clear();
+        ready = new FairQueue<>();
+        hasTurn = false;
+    }
+
+    /** Returns the number of a task that is about to be queued. */
+    synchronized long onTaskQueued() {
+        return ++tasksQueued;
+    }
+
+    synchronized void onTaskBegun(long number, long now) {
+        repay(now);
+        tasksBegun = number;
+        isInTask = true;
+    }
+
+    synchronized void onTaskEnded(long now) {
+        repay(now);
+        isInTask = false;
+    }
+
+    private void repay(long now) {
+        long repaid = Math.max(0, now - repaidAt) / (isInTask ? WORK_PER_READ : 1);
+        repaidAt = now;
+        commonDebt = Math.max(0, commonDebt - repaid);
+        longDebt = Math.max(0, longDebt - repaid);
+        if (longDebt == 0) {
+            resting.clear();
+        }
+    }
+
+    /** Returns whether the caller has to queue a turn for the reads, behind all other tasks. */
+    synchronized boolean claimTurn(LongSupplier clock) {
+        if (hasTurn || (arrived.isEmpty() && ready.isEmpty())) {
+            return false;
+        }
+        repay(clock.getAsLong());
+        hasTurn = !arrived.isEmpty() || first() != null;
+        return hasTurn;
+    }
+
+    private Waiting first() {
+        return ready.first((client, bytes) -> resting.contains(client));
+    }
+
+    /** Takes the next read of this turn. Empty ends the turn. */
+    synchronized Optional<Waiting> next(long now) {
+        repay(now);
+        while (!arrived.isEmpty() && arrived.peek().lastTask <= tasksBegun) {
+            Waiting read = arrived.remove();
+            ready.add(read.client(), read, 0);
+        }
+        Waiting first = isWorkWaiting() && commonDebt > slice() ? null : first();
+        hasTurn = first != null;
+        if (hasTurn) {
+            ready.take(first.client(), first, 0);
+        }
+        return Optional.ofNullable(first);
+    }
+
+    private boolean isWorkWaiting() {
+        return tasksQueued > tasksBegun;
+    }
+
+    /** Whether it is too late: a local read has timed out, and a fast one is better ordered. */
+    boolean isStale(Waiting waiting, long now) {
+        long patience = Read.isLocal(waiting.read.read())
+                ? limits.get().period(Limit.CLIENT_TIMEOUT).toNanos()
+                : slice() * SLICES_IN_A_RETRY / 2;
+        return now - waiting.since > patience;
+    }
+
+    synchronized void onRead(Waiting read, long began, long now) {
+        long spent = now - began;
+        ready.charge(read.client(), spent);
+        if (isWorkWaiting()) {
+            repaidAt = now;
+            commonDebt = Math.min(commonDebt + Math.min(spent, slice()), 2 * slice());
+            if (spent > slice()) {
+                // Its next read must still have time to run.
+                long most = limits.get().period(Limit.CLIENT_TIMEOUT).toNanos() / 2 / WORK_PER_READ;
+                longDebt += Math.min(spent - slice(), most);
+                resting.add(read.client());
+            }
+        }
+    }
+
+    private long slice() {
+        return limits.get().period(Limit.CLIENT_RETRY).toNanos() / SLICES_IN_A_RETRY;
     }
 }

@@ -1,6 +1,5 @@
 package dev.quorate.core.driver;
 
-import dev.quorate.core.Limit;
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
@@ -15,8 +14,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Turns the effects for the service into {@linkplain Job jobs}. The service executes, reads and takes snapshots in
- * protocol order. Snapshots are written on a separate lane while the service continues. Only one can be open at a time,
+ * Turns the effects for the service into {@linkplain Job jobs}. The service executes and takes snapshots in
+ * protocol order, and reads {@linkplain ReadShare in between}. Snapshots are written on a separate lane while the service continues. Only one can be open at a time,
  * so a service that cannot write its state within a checkpoint interval slows its replica down.
  *
  * <p>The snapshot lane also performs all other writes to the map's engine, and a third lane reads the engine on behalf
@@ -43,7 +42,7 @@ public class ServiceSteps {
     private final TaskQueue calls = new TaskQueue();
     private final TaskQueue mapWrites = new TaskQueue();
     private final TaskQueue mapReads = new TaskQueue();
-    private final ReadShare reads = new ReadShare();
+    private final ReadShare reads;
 
     /** The open snapshot, or null if there is none. Used by the tasks in {@link #calls}. */
     private volatile OpenSnapshot open;
@@ -57,6 +56,7 @@ public class ServiceSteps {
         this.service = service;
         this.states = states;
         this.host = host;
+        this.reads = new ReadShare(service::limits);
     }
 
     /**
@@ -76,12 +76,9 @@ public class ServiceSteps {
         } else if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
             addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
         } else if (effect instanceof Effect.Read read) {
-            ReadShare.Place place = reads.onReadQueued();
-            addCall(ended -> answer(() -> read(read, place, done), done, ended));
+            reads.add(read, done, host.nanoTime());
+            resumeReads();
         } else {
-            if (effect instanceof Effect.Execute) {
-                reads.onBatchQueued();
-            }
             addCall(ended -> call(effect, done, ended));
         }
     }
@@ -92,6 +89,14 @@ public class ServiceSteps {
      */
     public void dropWaiting() {
         calls.dropWaiting();
+        reads.drop();
+    }
+
+    /** Gives the reads a turn, if some wait and may have one. The driver calls this after every round, which ends their rest. */
+    void resumeReads() {
+        if (reads.claimTurn(host::nanoTime)) {
+            calls.add(this::readInTurn);
+        }
     }
 
     /** Returns how long the service has been in its current call. */
@@ -117,14 +122,26 @@ public class ServiceSteps {
         }
     }
 
+    /** In the protocol's order. */
     private void addCall(TaskQueue.Task task) {
-        calls.add(ended -> {
+        long number = reads.onTaskQueued();
+        calls.add(timed(ended -> {
+            reads.onTaskBegun(number, host.nanoTime());
+            task.begin(() -> {
+                reads.onTaskEnded(host.nanoTime());
+                ended.run();
+            });
+        }));
+    }
+
+    private TaskQueue.Task timed(TaskQueue.Task task) {
+        return ended -> {
             callBeganNanos = OptionalLong.of(host.nanoTime());
             task.begin(() -> {
                 callBeganNanos = OptionalLong.empty();
                 ended.run();
             });
-        });
+        };
     }
 
     private static Consumer<Event> thenEnd(Consumer<Event> done, Runnable ended) {
@@ -152,15 +169,22 @@ public class ServiceSteps {
         });
     }
 
-    private Event read(Effect.Read read, ReadShare.Place place, Consumer<Event> first) throws IOException {
-        long allowance = service.limits().period(Limit.CLIENT_RETRY).toNanos() / 2;
+    private void readInTurn(Runnable turnEnded) {
         long began = host.nanoTime();
-        if (reads.declines(place, began, allowance)) {
-            return service.postpone(read);
+        Optional<ReadShare.Waiting> next = reads.next(began);
+        if (next.isEmpty()) {
+            resumeReads();
+            turnEnded.run();
+            return;
         }
-        Event answer = service.call(read, first);
-        reads.onRead(place, began, host.nanoTime(), allowance);
-        return answer;
+        ReadShare.Waiting waiting = next.get();
+        Question read = reads.isStale(waiting, began)
+                ? () -> service.postpone(waiting.read)
+                : () -> service.call(waiting.read, waiting.done);
+        timed(ended -> answer(read, waiting.done, ended)).begin(() -> {
+            reads.onRead(waiting, began, host.nanoTime());
+            readInTurn(turnEnded);
+        });
     }
 
     private void migrate(Effect.Execute batch, Consumer<Event> done, Runnable ended) {
@@ -272,7 +296,7 @@ public class ServiceSteps {
                 next = waiting;
             }
             next.run();
-            addCall(this::closeIfOpen);
+            calls.add(timed(this::closeIfOpen));
         }
 
         private void closeIfOpen(Runnable ended) {

@@ -235,17 +235,21 @@ public sealed interface Event {
      * How long this replica's service has worked on a batch.
      *
      * @param nanos the time of each client's calls and timers
-     * @param timerNanos how much of the total was spent on timers
+     * @param longestNanos the time of the longest of them
      */
-    record Spent(Map<ClientId, Long> nanos, long timerNanos) {
-        public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), 0);
+    record Spent(Map<ClientId, Long> nanos, Map<ClientId, Long> longestNanos) {
+        public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), Collections.emptySortedMap());
+
+        public long longestOf(ClientId client) {
+            return longestNanos.getOrDefault(client, 0L);
+        }
     }
 
     /**
      * The service read what {@link Effect.Read} asked for.
      *
      * @param stamp see {@link dev.quorate.core.message.ReadReply}
-     * @param isPostponed whether the read may succeed later: reads have had their share of the service, or its map is damaged
+     * @param isPostponed whether the read may succeed later: it has waited for longer than its client does, or the map is damaged
      */
     record ReadDone(RequestId read, SequenceNumber stamp, Result result, boolean isPostponed) implements Event {
         public ReadDone(RequestId read, SequenceNumber stamp, Result result) {

@@ -2,53 +2,126 @@ package dev.quorate.core.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.Limits;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.Effect;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadShareTest {
-    private static final long ALLOWANCE = 250;
+    private static final long MILLI = 1_000_000;
 
-    private final ReadShare share = new ReadShare();
-    private long now;
+    private final ReadShare share = new ReadShare(Limits::defaults);
+    private long now = -1_000_000 * MILLI;
+    private long lastNumber = Read.FIRST_LOCAL;
 
-    /** Returns whether the read has run. */
-    private boolean run(ReadShare.Place read, long nanos) {
-        if (share.declines(read, now, ALLOWANCE)) {
-            return false;
+    private void add(int client, int reads) {
+        for (int i = 0; i < reads; i++) {
+            share.add(
+                    new Effect.Read(new RequestId(new ClientId(client), 1, ++lastNumber), Bytes.EMPTY),
+                    done -> {},
+                    now);
         }
-        share.onRead(read, now, now + nanos, ALLOWANCE);
-        now += nanos;
-        return true;
+    }
+
+    /** Gives the reads a turn, if they want one. Returns their clients. */
+    private List<Integer> turn(IntToLongFunction millisOfClient) {
+        List<Integer> served = new ArrayList<>();
+        if (share.claimTurn(() -> now)) {
+            for (Optional<ReadShare.Waiting> next = share.next(now); next.isPresent(); next = share.next(now)) {
+                int client = next.get().read.read().client().value();
+                long began = now;
+                now += millisOfClient.applyAsLong(client) * MILLI;
+                share.onRead(next.get(), began, now);
+                served.add(client);
+            }
+        }
+        return served;
+    }
+
+    private void run(long task, long millis) {
+        share.onTaskBegun(task, now);
+        now += millis * MILLI;
+        share.onTaskEnded(now);
     }
 
     @Test
-    void aQueueOfReadsGetsOnlyTheAllowance() {
-        List<ReadShare.Place> queue =
-                Stream.generate(share::onReadQueued).limit(100).toList();
+    void aReadWaitsForTheTasksBeforeIt() {
+        long batch = share.onTaskQueued();
+        add(0, 1);
 
-        assertThat(queue.stream().filter(read -> run(read, 20)).toList()).hasSize(13);
-        assertThat(run(share.onReadQueued(), 20)).isTrue();
+        assertThat(turn(client -> 1)).isEmpty();
+        run(batch, 1);
+        assertThat(turn(client -> 1)).containsExactly(0);
     }
 
     @Test
-    void waitingForAnythingElseDeclinesNoRead() {
-        ReadShare.Place read = share.onReadQueued();
-        now += 100 * ALLOWANCE;
+    void clientsTakeTurnsByTheirTimeAndNoReadIsDropped() {
+        add(0, 500);
+        add(1, 10);
 
-        assertThat(run(read, 20)).isTrue();
+        List<Integer> served = turn(client -> client == 0 ? 5 : 1);
+
+        assertThat(served).hasSize(510);
+        assertThat(served.lastIndexOf(1)).isLessThan(13);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void allReadersTogetherGetASixthOfAServiceThatAlwaysHasWork(int readers) {
+        for (int client = 0; client < readers; client++) {
+            add(client, 1000);
+        }
+        int served = 0;
+        for (int batches = 0; batches < 100; batches++) {
+            long batch = share.onTaskQueued();
+            served += turn(client -> 20).size();
+            run(batch, 100);
+        }
+
+        assertThat(served).isBetween(100, 105);
     }
 
     @Test
-    void readsRestOnlyAfterALongOneHasKeptABatchWaiting() {
-        run(share.onReadQueued(), 2_000);
-        ReadShare.Place second = share.onReadQueued();
-        share.onBatchQueued();
-        assertThat(run(second, 2_000)).isTrue();
+    void afterALongReadHasKeptABatchWaitingOnlyItsClientRests() {
+        add(0, 2);
+        long batch = share.onTaskQueued();
+        assertThat(turn(client -> 600)).containsExactly(0);
+        run(batch, 0);
+        add(1, 1);
 
-        now += 2_000 - ALLOWANCE - 1;
-        assertThat(run(share.onReadQueued(), 1)).isFalse();
-        now++;
-        assertThat(run(share.onReadQueued(), 1)).isTrue();
+        assertThat(turn(client -> 1)).containsExactly(1);
+        now += 500 * MILLI;
+        assertThat(turn(client -> 1)).isEmpty();
+        now += 100 * MILLI;
+        assertThat(turn(client -> 1)).containsExactly(0);
+    }
+
+    @Test
+    void longReadsThatKeepNothingWaitingNeverRest() {
+        add(0, 3);
+
+        assertThat(turn(client -> 2_000)).hasSize(3);
+    }
+
+    @Test
+    void aLocalReadIsGivenUpOnlyWithItsClient() {
+        add(0, 1);
+        ReadShare.Waiting local = share.next(now).orElseThrow();
+        lastNumber = 0;
+        add(0, 1);
+        ReadShare.Waiting fast = share.next(now).orElseThrow();
+
+        assertThat(share.isStale(fast, now + 300 * MILLI)).isTrue();
+        assertThat(share.isStale(local, now + 9_000 * MILLI)).isFalse();
+        assertThat(share.isStale(local, now + 11_000 * MILLI)).isTrue();
     }
 }

@@ -60,7 +60,7 @@ class LaggingPrimaryServiceTest {
                 false,
                 List.of(),
                 Event.NO_DEADLINE,
-                new Event.Spent(spent, 0),
+                new Event.Spent(spent, spent),
                 Writes.NONE);
     }
 

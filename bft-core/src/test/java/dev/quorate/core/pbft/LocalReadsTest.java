@@ -66,6 +66,19 @@ class LocalReadsTest {
                 .nothingElse();
     }
 
+    /** The batch waits behind the read, so the replica seems to be stuck. */
+    @Test
+    void aLongReadIsAnsweredAndTheNextOneAdmittedAlthoughABatchWaits() {
+        replica.on(read(1, 0)).reads(id(1), "get").nothingElse();
+        replica.commits(1, batch(replica.request(1, 1, 1, "put"))).whatever();
+        replica.afterTicks(5);
+
+        replica.on(read(2, 0)).reads(id(2), "get").nothingElse();
+        replica.on(new Event.ReadDone(id(1), seq(0), FIVE))
+                .answersRead(new ReadReply(SELF, id(1), seq(0), Answer.whole(FIVE)))
+                .nothingElse();
+    }
+
     @Test
     void aReadBeyondTheBoundsOrItsShareOfTheServiceMayBeSentAgain() {
         replica.on(read(1, 0)).whatever().on(read(2, 0)).whatever();

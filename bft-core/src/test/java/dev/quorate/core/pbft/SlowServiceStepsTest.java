@@ -50,13 +50,19 @@ class SlowServiceStepsTest {
     }
 
     /** Commits and executes the next batch, all of whose calls are one client's. */
-    private List<Integer> execute(long millisPerCall, long timerMillis) {
+    private List<Integer> execute(long millisPerCall) {
+        return execute(millisPerCall, millisPerCall);
+    }
+
+    /** One of the calls takes the longest time. */
+    private List<Integer> execute(long millisPerCall, long longestMillis) {
         Batch batch = proposed.get(executed++);
         primary.commits(executed, batch);
         assertThat(proposals()).isEmpty();
         int calls = batch.requests().size();
-        long timerNanos = Duration.ofMillis(timerMillis).toNanos();
-        long nanos = Duration.ofMillis(calls * millisPerCall).toNanos();
+        ClientId client = batch.requests().get(0).client();
+        long nanos =
+                Duration.ofMillis((calls - 1) * millisPerCall + longestMillis).toNanos();
         primary.on(new Event.Executed(
                 seq(executed),
                 Collections.nCopies(calls, Result.ok(Bytes.EMPTY)),
@@ -65,7 +71,8 @@ class SlowServiceStepsTest {
                 List.of(),
                 Event.NO_DEADLINE,
                 new Event.Spent(
-                        Map.of(batch.requests().get(0).client(), nanos, new ClientId(3), timerNanos), timerNanos),
+                        Map.of(client, nanos),
+                        Map.of(client, Duration.ofMillis(longestMillis).toNanos())),
                 Writes.NONE));
         return proposals();
     }
@@ -73,39 +80,73 @@ class SlowServiceStepsTest {
     @Test
     void aNewClientGetsASlowStart() {
         assertThat(send(0, 100)).containsExactly(1);
-        assertThat(execute(0, 0)).containsExactly(9);
-        assertThat(execute(0, 0)).containsExactly(81);
+        assertThat(execute(0)).containsExactly(9);
+        assertThat(execute(0)).containsExactly(81);
     }
 
     @Test
     void slowCallsWaitInThePool() {
         send(0, 100);
 
-        assertThat(execute(20, 0)).containsExactly(3, 3, 3);
-        assertThat(execute(20, 0)).containsExactly(3);
+        assertThat(execute(20)).containsExactly(3, 3, 3);
+        assertThat(execute(20)).containsExactly(3);
     }
 
     @Test
     void aNeighbourWaitsForOneCostlyCallAndHasABatchOfItsOwn() {
         send(1, 1);
-        execute(0, 0);
+        execute(0);
         send(0, 100);
-        assertThat(execute(2_000, 0)).containsExactly(1);
+        assertThat(execute(2_000)).containsExactly(1);
         assertThat(send(1, 20)).isEmpty();
 
-        assertThat(execute(2_000, 0)).startsWith(9);
+        assertThat(execute(2_000)).startsWith(9);
         assertThat(proposed.get(3).requests())
                 .allMatch(request -> request.client().value() == 1);
     }
 
-    @Test
-    void duringABacklogOfTimersEachBatchWaitsForTheLast() {
-        send(0, 1);
-        execute(0, 300);
+    private void executeAllInstantly() {
+        while (executed < proposed.size()) {
+            execute(0);
+        }
+    }
 
-        assertThat(send(0, 1)).containsExactly(1);
-        assertThat(send(0, 1)).isEmpty();
-        assertThat(execute(0, 0)).containsExactly(1);
+    @Test
+    void afterAPauseTheSlowStartBeginsAgain() {
+        send(0, 100);
+        executeAllInstantly();
+
+        assertThat(send(0, 100)).containsExactly(65);
+    }
+
+    /** Returns how many calls client 0 gets ahead after a batch of 65, and cheap calls that bring its mean down again. */
+    private int aheadAfterABatch(long millisPerCall, long longestMillis, boolean hasNeighbour) {
+        send(0, 10);
+        executeAllInstantly();
+        assertThat(send(0, 65)).containsExactly(65);
+        send(1, hasNeighbour ? 1 : 0);
+        execute(millisPerCall, longestMillis);
+        executeAllInstantly();
+        for (int wave = 0; wave < 6; wave++) {
+            send(0, 100);
+            executeAllInstantly();
+        }
+        return send(0, 100).stream().mapToInt(size -> size).sum();
+    }
+
+    @Test
+    void cheapCallsEarnNothingForAClientThatHasKeptOthersWaiting() {
+        assertThat(aheadAfterABatch(20, 20, true)).isEqualTo(7);
+    }
+
+    @Test
+    void oneLongCallRestrainsNobody() {
+        assertThat(aheadAfterABatch(0, 3_000, true)).isEqualTo(65);
+    }
+
+    @Test
+    void aClientThatHasTheServiceToItselfIsNotRestrained() {
+        assertThat(aheadAfterABatch(20, 20, false)).isEqualTo(65);
     }
 
     @Test

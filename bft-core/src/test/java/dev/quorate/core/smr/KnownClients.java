@@ -24,7 +24,7 @@ public final class KnownClients {
 
     private static ServiceTimes times(ClusterConfig config) {
         ServiceTimes times = new ServiceTimes(config);
-        config.clients().forEach(client -> times.add(client.id(), 0, 1_000));
+        config.clients().forEach(client -> times.add(client.id(), 0, 0, 1_000));
         return times;
     }
 }

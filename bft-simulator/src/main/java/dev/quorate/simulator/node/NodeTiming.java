@@ -12,7 +12,8 @@ import dev.quorate.core.driver.Host;
  * @param maxDrainNanos until a round takes the events that have come
  * @param longestRound how many events a round takes at most: see {@link dev.quorate.core.driver.Host#longestRound}
  * @param extraSnapshotNanos what writing a snapshot takes besides, at every replica alike
- * @param callNanos the extra time of each call by an even-numbered client. Other clients' calls take a tenth of it
+ * @param callNanos the extra time of each call by an even-numbered client. Other clients' calls take a tenth of it, but five
+ *     times as much in one stretch of positions out of eight
  */
 public record NodeTiming(
         long maxSyncNanos,
@@ -22,6 +23,8 @@ public record NodeTiming(
         int longestRound,
         long extraSnapshotNanos,
         long callNanos) {
+    private static final int STRETCH = 8;
+
     /** With calls that take no time of their own. */
     public NodeTiming(
             long maxSyncNanos,
@@ -60,6 +63,10 @@ public record NodeTiming(
     }
 
     long nanosOf(Operation call) {
-        return call.client().value() % 2 == 0 ? callNanos : callNanos / 10;
+        if (call.client().value() % 2 == 0) {
+            return callNanos;
+        }
+        boolean isInCostlyStretch = call.sequenceNumber().value() / STRETCH % STRETCH == STRETCH / 2;
+        return isInCostlyStretch ? 5 * callNanos : callNanos / 10;
     }
 }

@@ -128,7 +128,8 @@ public final class World {
         Map<ClientId, ServiceTimes.Usage> instant = new TreeMap<>();
         members.config()
                 .clients()
-                .forEach(client -> instant.put(client.id(), new ServiceTimes.Usage(0, 1, Integer.MAX_VALUE)));
+                .forEach(client -> instant.put(
+                        client.id(), new ServiceTimes.Usage(new ServiceTimes.Mean(0, 1), 0, Integer.MAX_VALUE, 0, 0)));
         Carryover own = memory.carryover();
         return memory.with(new Carryover(
                 own.timing(),

@@ -48,13 +48,15 @@ public final class LocalAnswers {
      * @param after the number of the session's request that the read must see
      */
     boolean admits(RequestId read, long after) {
-        Optional<Obstacle> obstacle = obstacleOfMode().or(() -> obstacleAtScheduled(read, after));
+        Optional<Obstacle> obstacle = obstacleOfState().or(() -> obstacleAtScheduled(read, after));
         obstacle.ifPresent(found -> refuse(read, found));
         return obstacle.isEmpty();
     }
 
     private Optional<Obstacle> obstacleAtScheduled(RequestId read, long after) {
-        if (replay.hasBeenBeyond(execution.scheduled())) {
+        if (!execution.hasScheduledStable() || execution.isInstalling()) {
+            return Optional.of(Obstacle.LAGGING);
+        } else if (replay.hasBeenBeyond(execution.scheduled())) {
             return Optional.of(Obstacle.REPLAYING);
         }
         // An evicted session has no requests to come.
@@ -63,19 +65,19 @@ public final class LocalAnswers {
     }
 
     /** An epoch's last state is not served, because no record would recall its migration after a crash. */
-    private Optional<Obstacle> obstacleOfMode() {
-        return switch (mode.get()) {
-            case REJOINING, DIVERGED -> Optional.of(Obstacle.REPAIRING);
-            case BEHIND ->
-                Optional.of(
-                        execution.hasScheduledStable() && !execution.isInstalling() ? Obstacle.BUSY : Obstacle.LAGGING);
-            case STALE, NORMAL -> execution.hasEnded() ? Optional.of(Obstacle.BETWEEN_EPOCHS) : Optional.empty();
-        };
+    private Optional<Obstacle> obstacleOfState() {
+        if (mode.get() == Mode.REJOINING || mode.get() == Mode.DIVERGED) {
+            return Optional.of(Obstacle.REPAIRING);
+        }
+        return execution.hasEnded() ? Optional.of(Obstacle.BETWEEN_EPOCHS) : Optional.empty();
     }
 
-    /** The service has read. No other replica answers, so the result is always whole. */
+    /**
+     * The service has read. The replica may have fallen behind meanwhile, but the read itself may be the cause, so that does not count.
+     * No other replica answers, so the result is always whole.
+     */
     void onDone(Event.ReadDone done) {
-        Optional<Obstacle> obstacle = done.isPostponed() ? Optional.of(Obstacle.BUSY) : obstacleOfMode();
+        Optional<Obstacle> obstacle = done.isPostponed() ? Optional.of(Obstacle.BUSY) : obstacleOfState();
         if (obstacle.isPresent()) {
             refuse(done.read(), obstacle.get());
         } else {

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * {@code clientRetryMillis}. A reservation that has not been repeated for 10 times {@code clientRetryMillis} is answered, but
  * counts against no limit.
  *
- * <p>A slow service is treated like a thin link: a call {@linkplain ServiceTimes#weight weighs} at least what the link would carry in
+ * <p>A slow service is treated like a thin link: a call {@linkplain ServiceTimes#weightInAdmission weighs} at least what the link would carry in
  * its time, and the pool is also long if it holds twice {@code clientRetryMillis} of work.
  *
  * <p>Bound: for each client, two reservations and two open turns for each of {@code S_c} sessions.
@@ -194,12 +194,12 @@ public final class AdmissionQueue {
     }
 
     private long weigh(ClientId client, long bytes) {
-        return Math.max(bytes, Math.min(largest, times.weight(client)));
+        return Math.max(bytes, Math.min(largest, times.weightInAdmission(client)));
     }
 
     /** No client can make the pool long by itself. */
     private long workOf(ClientId client, int calls) {
-        return Math.min(calls * times.weight(client), burst() / 2);
+        return Math.min(times.weight(calls * times.nanos(client)), burst() / 2);
     }
 
     private boolean hasArrived(RequestId request) {

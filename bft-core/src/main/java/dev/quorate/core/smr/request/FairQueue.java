@@ -15,13 +15,14 @@ import java.util.function.ToLongFunction;
 /**
  * Decides whose bytes go next, by weighted fair queueing (Demers, Keshav and Shenker 1989). Clients that have
  * requests waiting get the same number of bytes, however many sessions they use. The sessions of one client take turns. A small
- * request passes the large ones of other clients. A request that keeps the service busy for long weighs more than its bytes.
+ * request passes the large ones of other clients. What a request costs beyond its bytes is known only afterwards, and is
+ * {@linkplain #charge charged} then.
  *
  * <p>Bound: one entry for each client of the configuration, and one for each session that waits.
  *
  * @param <S> identifies a session
  */
-final class FairQueue<S> {
+public final class FairQueue<S> {
     private final class Client {
         private final ClientId id;
         /** Each with the bytes of its next request. */
@@ -51,10 +52,11 @@ final class FairQueue<S> {
     private long virtualTime;
     private long lastTicket;
 
-    FairQueue() {
+    public FairQueue() {
         this(client -> 0);
     }
 
+    /** @param leastWeight delays a client's next turn, but is never charged */
     FairQueue(ToLongFunction<ClientId> leastWeight) {
         this.leastWeight = leastWeight;
     }
@@ -63,12 +65,12 @@ final class FairQueue<S> {
         return bytes == 0 ? 0 : Math.max(bytes, leastWeight.applyAsLong(id));
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return queue.isEmpty();
     }
 
     /** A session has a request to propose. If it is queued already, it keeps its place. */
-    void add(ClientId id, S session, long bytes) {
+    public void add(ClientId id, S session, long bytes) {
         Client client = clients.computeIfAbsent(id, Client::new);
         if (client.sessions.putIfAbsent(session, bytes) == null && client.sessions.size() == 1) {
             client.start = Math.max(client.start, virtualTime);
@@ -107,7 +109,7 @@ final class FairQueue<S> {
      *
      * @param isHeldBack whether a client is passed over, given the bytes of its next request
      */
-    S first(BiPredicate<ClientId, Long> isHeldBack) {
+    public S first(BiPredicate<ClientId, Long> isHeldBack) {
         for (Client client : queue) {
             if (!isHeldBack.test(client.id, client.nextBytes())) {
                 return client.sessions.keySet().iterator().next();
@@ -117,14 +119,24 @@ final class FairQueue<S> {
     }
 
     /** Takes the {@linkplain #first first} session out of the queue, and charges its client. Being passed over saves up nothing. */
-    void take(ClientId id, S session, long bytes) {
+    public void take(ClientId id, S session, long bytes) {
         Client client = clients.get(id);
         if (!queue.first().id.equals(id)) {
             virtualTime = Math.max(virtualTime, client.start); // Clients that are passed over must not slow the clock.
         }
-        long weight = weigh(id, bytes);
-        client.start = Math.max(client.start + weight, virtualTime);
-        virtualTime += weight / queue.size();
+        client.start = Math.max(client.start + bytes, virtualTime);
+        virtualTime += bytes / queue.size();
         remove(id, session);
+    }
+
+    /** Charges a client for work that it has had. That delays it only until those who wait now have had as much. */
+    public void charge(ClientId id, long bytes) {
+        Client client = clients.computeIfAbsent(id, Client::new);
+        if (!client.sessions.isEmpty()) {
+            queue.remove(client);
+        }
+        client.start = Math.max(client.start + bytes, virtualTime);
+        virtualTime += bytes / (queue.size() + 1);
+        enqueue(client);
     }
 }

@@ -26,7 +26,8 @@ class DroppedPredictionTest extends TestParts {
         use(keys, new KnownClients.Pbft());
         parts.synchronizer.enter(new View(1));
         parts.readings.onStarted(new Event.Started(Bytes.wrap(new byte[32])));
-        parts.serviceTimes.add(request(0, 1, 1).message().client(), millis * 1_000_000 * 1_000, 1_000);
+        parts.serviceTimes.add(
+                request(0, 1, 1).message().client(), millis * 1_000_000 * 1_000, millis * 1_000_000, 1_000);
         Proposer proposer = new Proposer(parts, true, new ProposedBytes(SMALL), new Proposer.Ordering() {
             @Override
             public void propose(SequenceNumber at, Batch batch) {

@@ -56,9 +56,20 @@ class AdmissionQueueTest extends TestParts {
 
     private void reserveSmallCallsThatTake(int millis) {
         for (int client : new int[] {0, 1, 3}) {
-            times.add(new ClientId(client), millis * 1_000_000L, 1);
+            times.add(new ClientId(client), 100 * millis * 1_000_000L, 0, 100);
             LongStream.rangeClosed(1, 16).forEach(session -> reserve(client, session, 1, 100));
         }
+    }
+
+    @Test
+    void oneCostlyCallLongAgoDoesNotSlowItsClientsAdmission() {
+        admittedAfter(1, true);
+        times.add(new ClientId(0), 3_000_000_000L, 0, 1);
+        times.add(new ClientId(1), 10_000_000_000L, 0, 10_000);
+        LongStream.rangeClosed(1, 16).forEach(session -> reserve(0, session, 1, 100));
+
+        assertThat(times.weightInAdmission(new ClientId(0))).isLessThan(1_000);
+        assertThat(admitted()).hasSize(16);
     }
 
     @Test

@@ -208,7 +208,9 @@ final class Crossing {
         } else if (!attack.hasClients() && control.get(Figure.COMPLAINTS) == 0) {
             return keeps(named, 85);
         }
-        Goal share = keeps(named, 90.0 * (setting.replicas() - setting.f()) / setting.replicas());
+        // Where a stuffing client fills the links, its permitted loss comes on top of the replica's.
+        double byClient = named.scene() == Scene.MIXED && attack.parts().contains(STUFFS) ? 0.7 : 1;
+        Goal share = keeps(named, byClient * 90 * (setting.replicas() - setting.f()) / setting.replicas());
         return share.or(Goal.NO_COMPLAINT);
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
@@ -145,6 +146,28 @@ final class FaultyClient implements SimNetwork.Node {
                 ask(new Request(new RequestId(id, session, ++number), Bytes.wrap(new byte[bytes])), replica -> true);
             }
         });
+    }
+
+    /** Lowers its estimate with small calls, and follows them at once with calls of this size, which may be costly. */
+    void sendCheapThenCostly(int costlyBytes, long periodNanos) {
+        Bytes costly = Bytes.wrap(new byte[costlyBytes]);
+        testbed.every(periodNanos, () -> {
+            for (int call = 500; call > 0; call--) { // Backwards, so that all become ready at once.
+                ask(
+                        new Request(new RequestId(id, session, number + call), call <= 300 ? SMALL : costly),
+                        replica -> true);
+            }
+            number += 500;
+        });
+    }
+
+    /** Sends local reads to every replica, without waiting for their answers. */
+    void floodWithReads(int bytes) {
+        Bytes operation = Bytes.wrap(new byte[bytes]);
+        testbed.every(
+                PERIOD_NANOS / 4,
+                () -> ask(
+                        new Read(new RequestId(id, session, Read.FIRST_LOCAL + ++number), operation), replica -> true));
     }
 
     void openSessions() {

@@ -8,6 +8,7 @@ import static dev.quorate.simulator.steady.SiteCases.scripted;
 import static dev.quorate.simulator.steady.Testbed.MILLI;
 
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.World;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -37,6 +38,31 @@ final class SlowWorkCases {
                         SlowWorkCases::floodWithCostlyCalls,
                         NO_FAILURE,
                         WAIT.atMost(2_500)),
+                scripted(
+                        "service-rare-report",
+                        busy(12, 64),
+                        SlowWorkCases::withRareReports,
+                        NO_FAILURE,
+                        WAIT.atMost(1_500)),
+                scripted(
+                        "service-varying-costs",
+                        busy(6, 16),
+                        SlowWorkCases::withVaryingCosts,
+                        NO_FAILURE,
+                        ALL_SERVED,
+                        WAIT.atMost(2_500)),
+                scripted(
+                        "service-cheap-then-costly",
+                        busy(1, 1),
+                        SlowWorkCases::withCheapThenCostlyCalls,
+                        NO_FAILURE,
+                        Figure.RATE.atLeast(3.5)),
+                scripted(
+                        "service-read-flood",
+                        busy(12, 16),
+                        SlowWorkCases::floodWithReads,
+                        NO_FAILURE,
+                        SHARE.atLeast(0.7)),
                 scripted(
                         "service-timers",
                         new Trial.AtSites(
@@ -80,9 +106,13 @@ final class SlowWorkCases {
     }
 
     private static void besideNeighbour(SiteRun run, int settlingSeconds, int seconds) {
+        besideNeighbour(run, 100 * MILLI, settlingSeconds, seconds);
+    }
+
+    private static void besideNeighbour(SiteRun run, long pauseNanos, int settlingSeconds, int seconds) {
         Caller neighbour = run.testbed().callers().get(0);
         neighbour.setRequestBytes(CALL_BYTES + 1);
-        neighbour.setPauseNanos(100 * MILLI);
+        neighbour.setPauseNanos(pauseNanos);
         neighbour.limitDepth(1);
         run.pass(settlingSeconds);
         run.beginMeasurement();
@@ -98,6 +128,33 @@ final class SlowWorkCases {
         run.keepClients(1);
         run.testbed().faultyClient().sendAtOnce(512, CALL_BYTES);
         besideNeighbour(run, 0, 60);
+    }
+
+    /** The neighbour's calls take a second each, but less than its share of the time. */
+    private static void withRareReports(SiteRun run) {
+        run.testbed().world().workTimes().setCalls(call -> (call.client().value() == 0 ? 1_000 : 20) * MILLI);
+        besideNeighbour(run, 20_000 * MILLI, 30, 80);
+    }
+
+    /** Each client in turn goes from calls of 2 ms to calls of 50 ms, for five seconds. */
+    private static void withVaryingCosts(SiteRun run) {
+        World world = run.testbed().world();
+        world.workTimes()
+                .setCalls(call -> (call.client().value() == world.now() / (5_000 * MILLI) % 7 ? 50 : 2) * MILLI);
+        besideNeighbour(run, 10, 40);
+    }
+
+    /** Ordered at once, each wave would hold the service for four seconds out of five. */
+    private static void withCheapThenCostlyCalls(SiteRun run) {
+        run.setCallMillis(20);
+        run.keepClients(1);
+        run.testbed().faultyClient().sendCheapThenCostly(CALL_BYTES, 5_000 * MILLI);
+        besideNeighbour(run, 0, 60);
+    }
+
+    private static void floodWithReads(SiteRun run) {
+        run.testbed().faultyClient().floodWithReads(CALL_BYTES);
+        withCallsOf(20).accept(run);
     }
 
     /** The calls themselves are free, but each causes a timer of 20 ms. */
