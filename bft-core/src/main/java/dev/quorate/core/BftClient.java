@@ -79,13 +79,17 @@ public interface BftClient extends AutoCloseable {
      * These <i>local reads</i> need no quorum, and never reach another replica. All other calls are unchanged. Closing the view leaves
      * this client open.
      *
-     * <p>A local read sees committed state of any age, which includes this client's completed ordered calls, local reads and watched
-     * changes. It fails with {@code TIMEOUT} if the replica is down or does not get that far. It fails with {@code REFUSED}, caused by
-     * a {@link ConfigException}, if the replica does not {@linkplain Replica.Builder#localReaders allow} this client or has left the
-     * cluster, even if another one now has its number.
+     * <p>A local read sees committed state of any age, but none older than what this client object had learnt when the read began:
+     * from ordered calls, reads and watches, including a watch's starting position. It fails with {@code TIMEOUT} if the replica is
+     * down or does not get that far. It fails with {@code REFUSED}, caused by a {@link ConfigException}, if the replica does not
+     * {@linkplain Replica.Builder#localReaders allow} this client or has left the cluster, even if another one now has its number.
+     *
+     * <p>A client of a {@link ClusterFolder} pins the replica's key in that directory, so the first call may wait for the disk. To any
+     * other client, the number means the first replica that has had it since the client connected.
      *
      * @param replica the replica's {@linkplain ClusterConfig.ReplicaInfo#number number} in {@link #cluster()}
      * @throws IllegalArgumentException if there is no such replica
+     * @throws ConfigException if the number may have passed to another party; the message says how to trust it again
      * @throws UnsupportedOperationException on another view, such as that of a {@link CallKey}: make that view from this one
      * @since 1.0
      */

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.runtime.EpochFile;
+import dev.quorate.core.runtime.TrustedReplicas;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
 import dev.quorate.crypto.PrivateFiles;
@@ -157,6 +158,13 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
         if (before.epoch().number() < inForce.epoch().number()) {
             EpochFile.CONFIGURATION.keep(
                     folder, before.epoch().number(), Bytes.wrap(before.toYaml().getBytes(StandardCharsets.UTF_8)));
+        }
+        if (before.clusterId().equals(inForce.clusterId())
+                && before.epoch().number() + 1 == inForce.epoch().number()) {
+            // A client that starts from the new file could not tell a rotation from a replacement.
+            TrustedReplicas trusted = new TrustedReplicas(before, Optional.of(folder.path()));
+            trusted.enter(inForce);
+            trusted.pinRotations();
         }
         // Read again, because another process may have written a later epoch while the copy was synced.
         ClusterConfig latest = folder.config();

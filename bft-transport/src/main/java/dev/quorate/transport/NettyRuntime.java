@@ -9,6 +9,7 @@ import dev.quorate.core.runtime.Library;
 import dev.quorate.core.runtime.Platform;
 import dev.quorate.core.runtime.ReplicaSetup;
 import dev.quorate.core.runtime.RuntimeProvider;
+import dev.quorate.core.runtime.TrustedReplicas;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.transport.channel.TransportLimits;
 import dev.quorate.transport.client.ClientRuntime;
@@ -39,15 +40,13 @@ public final class NettyRuntime implements RuntimeProvider {
     }
 
     @Override
-    public BftClient connect(ClusterConfig cluster, Identity identity) {
-        return connect(cluster, identity, inForce -> List.of());
-    }
-
-    @Override
     public BftClient connect(
-            ClusterConfig cluster, Identity identity, Function<ClusterConfig, List<Identity>> nextIdentities) {
+            ClusterConfig cluster,
+            Identity identity,
+            TrustedReplicas trusted,
+            Function<ClusterConfig, List<Identity>> nextIdentities) {
         requireNetty();
-        return ClientRuntime.connect(cluster, identity, nextIdentities, TransportLimits.of(cluster));
+        return ClientRuntime.connect(cluster, identity, trusted, nextIdentities, TransportLimits.of(cluster));
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.quorate.core.Replica;
 import dev.quorate.crypto.Plugins;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -19,13 +20,26 @@ public interface RuntimeProvider {
     Replica start(ReplicaSetup setup) throws IOException;
 
     /** See {@link BftClient#connect}. */
-    BftClient connect(ClusterConfig cluster, Identity identity);
+    default BftClient connect(ClusterConfig cluster, Identity identity) {
+        return connect(cluster, identity, inForce -> List.of());
+    }
 
-    /** See {@link BftClient#connect(ClusterConfig, Identity, Function)}. By default the client keeps its first key. */
+    /** See {@link BftClient#connect(ClusterConfig, Identity, Function)}. */
     default BftClient connect(
             ClusterConfig cluster, Identity identity, Function<ClusterConfig, List<Identity>> nextIdentities) {
-        return connect(cluster, identity);
+        return connect(cluster, identity, new TrustedReplicas(cluster, Optional.empty()), nextIdentities);
     }
+
+    /**
+     * Creates a client that may have a directory for its pins.
+     *
+     * @param trusted must be told of each epoch that the client enters
+     */
+    BftClient connect(
+            ClusterConfig cluster,
+            Identity identity,
+            TrustedReplicas trusted,
+            Function<ClusterConfig, List<Identity>> nextIdentities);
 
     /**
      * Returns the provider on the class path.

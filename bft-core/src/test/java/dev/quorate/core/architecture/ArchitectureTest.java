@@ -236,6 +236,9 @@ class ArchitectureTest {
             Map.entry("ClusterConfig -> runtime.Library", "its keys are the first that Bouncy Castle has to check"),
             Map.entry("ClusterConfig -> message.MessageSizes", "its limits must let every message fit into a record"),
             Map.entry("ClusterConfig -> message.Renewal", "a rejoin gives the next configuration"),
+            Map.entry("ClusterFolder -> runtime.RuntimeProvider", "its clients keep their pins in it"),
+            Map.entry("ClusterFolder -> runtime.TrustedReplicas", "those pins"),
+            Map.entry("FolderFiles -> runtime.TrustedReplicas", "they follow a key rotation"),
             Map.entry("CardText -> proof.Blocks", "cards travel as text, like proofs"),
             Map.entry("StateProof -> proof.ProofText", "a proof has a text form"),
             Map.entry("BftClient -> runtime.RuntimeProvider", "the same, for a client"));

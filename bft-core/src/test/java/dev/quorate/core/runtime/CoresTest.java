@@ -23,7 +23,9 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,7 +108,11 @@ class CoresTest {
         }
 
         @Override
-        public BftClient connect(ClusterConfig cluster, Identity identity) {
+        public BftClient connect(
+                ClusterConfig cluster,
+                Identity identity,
+                TrustedReplicas trusted,
+                Function<ClusterConfig, List<Identity>> next) {
             throw new UnsupportedOperationException("plugged in");
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
@@ -17,10 +18,16 @@ import dev.quorate.operator.cli.ReadSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
@@ -48,7 +55,7 @@ class LocalReadsTest {
 
     private BftClient viewByOption(BftClient client) {
         return CommandLine.populateCommand(new ReadSource(), "--read-from", "" + own)
-                .open(client, cluster.folder().path());
+                .open(client);
     }
 
     @Test
@@ -106,9 +113,61 @@ class LocalReadsTest {
 
     @Tag("long")
     @Test
+    void aPinFollowsRotationsAndNeitherItNorAnOutdatedConfigurationNeedsAQuorum(@TempDir Path elsewhere)
+            throws IOException {
+        open(Protocol.PBFT, 4);
+        ClusterFolder home = cluster.folder();
+        ClusterFolder away = new ClusterFolder(elsewhere);
+        Files.copy(home.configFile(), away.configFile());
+        Files.copy(home.clientKey(0), away.clientKey(0), StandardCopyOption.COPY_ATTRIBUTES);
+        try (BftClient first = cluster.connect(0)) {
+            new KvClient(first.readingFrom(own)).put(KEY, VALUE).join();
+        }
+        var key = ClusterFolder.newKey(ClusterFolder.next(home.replicaKey(own)));
+        cluster.change(change -> change.replicaKey(new ReplicaId(own), key));
+        cluster.awaitCaughtUp();
+        cluster.kill(0);
+        cluster.kill(1);
+
+        // The second start from the outdated directory finds the files that the first has left.
+        for (ClusterFolder folder : List.of(home, away, away)) {
+            try (BftClient client = folder.connect(0)) {
+                assertThat(new KvClient(client.readingFrom(own)).get(KEY).join())
+                        .contains(VALUE);
+            }
+        }
+        cluster.kill(2);
+        Files.delete(elsewhere.resolve("trusted-replica-" + own + ".txt"));
+        try (BftClient client = away.connect(0)) {
+            assertThat(new KvClient(viewByOption(client)).get(KEY).join()).contains(VALUE);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void hundredsOfReadsFromAnOutdatedClientAreAllAnsweredByOneReplica() throws IOException {
+        open(Protocol.PBFT, 4);
+        ClusterConfig first = cluster.config();
+        Bytes large = Bytes.wrap(new byte[100_000]);
+        new KvClient(cluster.client(0)).put(KEY, large).join();
+        cluster.change(change -> change.fastReads(true));
+        cluster.change(change -> change.fastReads(false));
+        cluster.awaitCaughtUp();
+        IntStream.range(0, own).forEach(cluster::kill);
+
+        try (BftClient client = cluster.folder().connect(first, 0)) {
+            KvClient reader = new KvClient(client.readingFrom(own));
+            var reads = Stream.generate(() -> reader.get(KEY)).limit(600).toList();
+            assertThat(reads).allMatch(read -> read.join().equals(Optional.of(large)));
+        }
+    }
+
+    @Tag("long")
+    @Test
     void theChoiceDoesNotPassToAnotherReplicaWithTheSameNumber() throws IOException {
         open(Protocol.PBFT, 5);
-        KvClient reader = new KvClient(viewByOption(cluster.client(0)));
+        ClusterConfig first = cluster.config();
+        KvClient reader = new KvClient(cluster.client(0).readingFrom(own));
         assertThat(reader.get(KEY).join()).isEmpty();
         var former = cluster.config().replica(new ReplicaId(own));
         Path otherKey = cluster.folder().path().resolve("other.key");
@@ -119,6 +178,15 @@ class LocalReadsTest {
         reader.put(KEY, VALUE).join();
 
         assertThatThrownBy(() -> reader.get(KEY).join()).hasMessageContaining("has left the cluster");
+        try (BftClient restarted = cluster.connect(0)) {
+            assertThatThrownBy(() -> restarted.readingFrom(own))
+                    .isInstanceOf(ConfigException.class)
+                    .hasMessageContaining("another key");
+        }
+        try (BftClient outdated = BftClient.connect(first, cluster.folder().clientIdentity(first, 0))) {
+            new KvClient(outdated).get(KEY).join();
+            assertThatThrownBy(() -> outdated.readingFrom(own)).hasMessageContaining("another key");
+        }
         assertThatThrownBy(() -> viewByOption(cluster.client(0)))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining("another key");

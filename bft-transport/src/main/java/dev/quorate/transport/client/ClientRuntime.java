@@ -29,10 +29,13 @@ import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ClientView;
+import dev.quorate.core.runtime.SigningClient;
+import dev.quorate.core.runtime.TrustedReplicas;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.SignerException;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.Dialer;
 import dev.quorate.transport.channel.Dialers;
@@ -64,7 +67,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
-public final class ClientRuntime implements BftClient {
+public final class ClientRuntime implements BftClient, SigningClient {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     /** A longer wait would overflow a timer. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
@@ -83,18 +86,23 @@ public final class ClientRuntime implements BftClient {
     private final BooleanSupplier isInCallback;
     private final Watchdog.Client watched;
     private final ClientBackups backups;
+    private final TrustedReplicas trusted;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+    private volatile Optional<ExternalSigner> signer;
 
     private ClientRuntime(
             ClusterConfig config,
             Identity identity,
+            TrustedReplicas trusted,
             Function<ClusterConfig, List<Identity>> nextIdentities,
             TransportLimits limits,
             ClientThreads threads) {
         long sessionId = newSession();
         ClientCore core = ClientCore.create(config, identity, sessionId);
-        core.sealer().externalSigner().ifPresent(ExternalSigner::test);
+        signer = core.sealer().externalSigner();
+        signer.ifPresent(ExternalSigner::test);
+        this.trusted = trusted;
         Rejections rejections = new Rejections(core.id().toString());
         Traffic traffic = new Traffic();
         this.threads = threads;
@@ -110,13 +118,17 @@ public final class ClientRuntime implements BftClient {
 
             @Override
             public NextEpoch nextEpoch(ClusterConfig ended, Handover handover, Limits patience) {
-                return threads.nextEpoch(ended, handover, patience);
+                NextEpoch next = threads.nextEpoch(ended, handover, patience);
+                trusted.enter(next.cluster());
+                return next;
             }
 
             @Override
             public ClientCore core(NextEpoch next) {
                 hasNewKey = key.follow(next.cluster());
-                return ClientCore.create(next.own(), key.identity(), sessionId);
+                ClientCore later = ClientCore.create(next.own(), key.identity(), sessionId);
+                signer = later.sealer().externalSigner();
+                return later;
             }
 
             @Override
@@ -155,11 +167,12 @@ public final class ClientRuntime implements BftClient {
     public static ClientRuntime connect(
             ClusterConfig config,
             Identity identity,
+            TrustedReplicas trusted,
             Function<ClusterConfig, List<Identity>> nextIdentities,
             TransportLimits limits) {
         ClientThreads threads = ClientThreads.acquire(ExternalKey.in(identity.key()));
         try {
-            return new ClientRuntime(config, identity, nextIdentities, limits, threads);
+            return new ClientRuntime(config, identity, trusted, nextIdentities, limits, threads);
         } catch (RuntimeException | Error e) {
             threads.release();
             throw e;
@@ -199,9 +212,7 @@ public final class ClientRuntime implements BftClient {
 
     @Override
     public BftClient readingFrom(int replica) {
-        return new LocalView(cluster()
-                .replicaNumbered(replica)
-                .orElseThrow(() -> new IllegalArgumentException("the cluster has no replica " + replica)));
+        return new LocalView(trusted.choose(replica));
     }
 
     private final class LocalView extends ClientView {
@@ -330,6 +341,12 @@ public final class ClientRuntime implements BftClient {
             answers.put(replica.id(), calls.start(answer, () -> session.inspect(replica.id(), answer)));
         }
         return answers;
+    }
+
+    @Override
+    public Optional<SignerException> probeSigner() {
+        signer.ifPresent(ExternalSigner::probeIfIdle);
+        return signer.flatMap(ExternalSigner::failure);
     }
 
     @Override

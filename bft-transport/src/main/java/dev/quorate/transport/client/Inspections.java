@@ -9,15 +9,14 @@ import dev.quorate.core.message.Inspection;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.transport.channel.Connection;
+import dev.quorate.transport.channel.Dialers;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** One client's status queries to individual replicas. Everything happens on one event loop. */
@@ -26,7 +25,7 @@ final class Inspections {
 
     private final EventLoop loop;
     private final Supplier<ClientCore> core;
-    private final Function<ReplicaId, Optional<String>> refusals;
+    private final Supplier<Dialers> dialers;
     private final Map<ReplicaId, Connection> connections = new HashMap<>();
     /** Open queries by nonce. A query waits until its replica is connected. */
     private final Map<Long, Open> open = new TreeMap<>();
@@ -35,8 +34,8 @@ final class Inspections {
 
     private record Open(ReplicaId replica, CompletableFuture<ReplicaStatus> answer, Future<?> timeout) {}
 
-    Inspections(EventLoop loop, Supplier<ClientCore> core, Function<ReplicaId, Optional<String>> refusals) {
-        this.refusals = refusals;
+    Inspections(EventLoop loop, Supplier<ClientCore> core, Supplier<Dialers> dialers) {
+        this.dialers = dialers;
         this.loop = loop;
         this.core = core;
     }
@@ -95,9 +94,10 @@ final class Inspections {
         if (question != null) {
             question.timeout().cancel(false);
             question.answer()
-                    .completeExceptionally(refusals.apply(question.replica())
+                    .completeExceptionally(dialers.get()
+                            .refusal(question.replica())
                             .filter(why -> reason == Reason.TIMEOUT)
-                            .map(why -> Failures.notConnected(why, 0))
+                            .map(why -> Failures.notConnected(why, dialers.get().keyRefusals()))
                             .orElseGet(() -> Failures.of(reason)));
         }
     }

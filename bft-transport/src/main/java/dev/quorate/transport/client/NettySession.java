@@ -120,7 +120,7 @@ final class NettySession {
         this.driver = new ClientDriver(core, new Channels());
         this.id = core.id();
         this.rejections = rejections;
-        this.inspections = new Inspections(loop, driver::core, replica -> dialers.refusal(replica));
+        this.inspections = new Inspections(loop, driver::core, () -> dialers);
     }
 
     /** Connects to the replicas, until the client is closed. On any thread, once. */

@@ -103,6 +103,19 @@ class LeavingTest {
         cluster.awaitCaughtUp();
     }
 
+    @Test
+    void aNewcomerDoesNotGetTheNumberOfARemovedReplicaWhoseFilesAreGone() throws IOException {
+        try (TestCluster cluster = parties(Protocol.PBFT).replicas(5).open()) {
+            run(0, "members", "remove", folder(), 4);
+            cluster.kill(4);
+            Files.move(cluster.folder().replicaKey(4), directory.resolve("removed.key"));
+            Files.move(cluster.folder().storeDirectory(4), directory.resolve("removed-store"));
+
+            assertThat(run(0, "members", "add", folder(), "127.0.0.1:" + Ports.next()))
+                    .contains("replica 5 at");
+        }
+    }
+
     /** The steps of "When a party leaves" in the manual. */
     @ParameterizedTest
     @CsvSource({"PBFT, true", "PBFT, false", "MINBFT, false"})

@@ -30,6 +30,7 @@ public final class Links {
     public final ClientParts parts;
     public final CallTimes times = new CallTimes();
     public final Probes probes = new Probes(this);
+    public final Seen seen = new Seen();
     public final Downloads downloads;
     public final UnvouchedBytes unvouched;
 
@@ -65,6 +66,7 @@ public final class Links {
         disconnected.clear();
         times.configure(config);
         probes.startOver();
+        seen.startOver();
         downloads.startOver();
     }
 

@@ -213,7 +213,7 @@ final class CallScheduler implements ClientSession.Caller {
             startFirstRead(effects);
         }
         session.sendStarted(effects);
-        local.afterEvent(effects);
+        local.sendWaiting(effects);
     }
 
     /** If turns are scarce, this one is not spent on calls that would time out before they are executed. */

@@ -1,6 +1,5 @@
 package dev.quorate.core.client.read;
 
-import dev.quorate.core.Address;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
@@ -27,7 +26,6 @@ import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
 import dev.quorate.core.message.WatchReply;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PublicKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -44,7 +42,7 @@ import java.util.function.Supplier;
  * repeated, but never sent elsewhere. All times are in nanoseconds.
  *
  * <p>Bounds: {@code W_c} reads and {@value #MAX_BYTES} bytes in flight, or fewer if their answers are large, and {@value #OPEN_PER_SENT}
- * times as many reads in all. It remembers every key that a current replica has had while this client was open.
+ * times as many reads in all.
  */
 public final class LocalReads {
     private static final int OPEN_PER_SENT = 64;
@@ -86,14 +84,7 @@ public final class LocalReads {
     private final Set<Pending> unsent = new LinkedHashSet<>();
     private final AnswerBudget budget = new AnswerBudget(this::inFlight);
 
-    /** The replicas' numbers, also by their earlier keys. A number that has been vacant may belong to another party. */
-    private final Map<PublicKey, Integer> numbers = new LinkedHashMap<>();
-
-    private List<ReplicaInfo> members = List.of();
-
-    /** The latest position of a local answer, or of a change or gap that a watch has reported. */
-    private SequenceNumber seen;
-
+    private ReplicaKeys keys = ReplicaKeys.NONE;
     private long bytesInFlight;
 
     public LocalReads(Links links, Calls calls, Supplier<Optional<RequestId>> lastExecuted) {
@@ -103,29 +94,14 @@ public final class LocalReads {
         this.lastExecuted = lastExecuted;
     }
 
-    /** Begins an epoch, whose first state includes everything that was seen before. All reads are sent again. */
+    /** Begins an epoch. All reads are sent again. */
     public void configure() {
         budget.configure(links.config());
-        for (ReplicaInfo member : members) {
-            if (!stays(member)) {
-                numbers.values().removeIf(number -> number == member.number());
-            }
-        }
-        members = links.config().replicas();
-        members.forEach(replica -> numbers.put(replica.key(), replica.number()));
-        seen = SequenceNumber.ZERO;
+        keys = keys.followedBy(links.config());
         bytesInFlight = 0;
         unsent.clear();
         unsent.addAll(pending.values());
         unsent.forEach(read -> read.id = null);
-    }
-
-    /** A replacement may take over the number at once. Only its other key and address tell it from a rotation or a move. */
-    private boolean stays(ReplicaInfo before) {
-        return links.config()
-                .replicaNumbered(before.number())
-                .filter(now -> now.key().equals(before.key()) || Address.of(now).isSameAs(Address.of(before)))
-                .isPresent();
     }
 
     private int inFlight() {
@@ -158,28 +134,11 @@ public final class LocalReads {
         effects.add(new ClientEffect.StopTimer(timer(read)));
     }
 
-    /** Called at the end of each event, with its effects so far. */
-    public void afterEvent(List<ClientEffect> effects) {
-        for (ClientEffect effect : effects) {
-            // A quiet watch may only echo its caller's position, for which nobody vouches.
-            if (effect instanceof ClientEffect.Watched told
-                    && (told.changes().hasGap() || !told.changes().changes().isEmpty())) {
-                see(told.changes().position());
-            }
-        }
-        sendWaiting(effects);
-    }
-
-    private void see(SequenceNumber position) {
-        seen = position.isAfter(seen) ? position : seen;
-    }
-
-    private void sendWaiting(List<ClientEffect> effects) {
+    /** Called at the end of each event. */
+    public void sendWaiting(List<ClientEffect> effects) {
         while (!unsent.isEmpty() && inFlight() < maxInFlight() && bytesInFlight < MAX_BYTES && budget.room(0) > 0) {
             Pending read = unsent.iterator().next();
-            Optional<ReplicaInfo> replica = Optional.ofNullable(
-                            numbers.get(read.wish.replica().key()))
-                    .flatMap(links.config()::replicaNumbered);
+            Optional<ReplicaInfo> replica = keys.holder(read.wish.replica().key());
             if (replica.isEmpty()) {
                 fail(read, Reason.REFUSED, "has left the cluster: choose another one to read from", effects);
                 continue;
@@ -191,7 +150,7 @@ public final class LocalReads {
                     Read.FIRST_LOCAL + read.call.number);
             read.replica = replica.get().id();
             read.after = last.map(RequestId::number).orElse(0L);
-            read.notBefore = seen;
+            read.notBefore = links.seen.position();
             unsent.remove(read);
             bytesInFlight += read.call.size();
             send(read, effects);
@@ -261,7 +220,7 @@ public final class LocalReads {
         if (read.notBefore.isAfter(at)) {
             onObstacle(read, Obstacle.LAGGING, effects);
         } else if (result.outcome() != Result.Outcome.STATED && result.outcome() != Result.Outcome.EXPIRED) {
-            see(at);
+            links.seen.onLocalAnswer(read.replica, at);
             budget.onAnswer(result.value().length());
             calls.complete(read.call, result, effects);
         }

@@ -528,11 +528,21 @@ final class PendingWatches {
 
     private void tellGap(Open watch, List<ClientEffect> effects) {
         MapChanges gap = new MapChanges(List.of(), executed(watch), true);
+        links.seen.onVouched(gap.position());
         abandon(watch, List.of(new ClientEffect.Watched(watch.wish.ticket(), gap)), effects);
     }
 
     /** Ends a watch that the replicas forget by themselves. */
     private void tell(Open watch, MapChanges changes, List<ClientEffect> effects) {
+        // A quiet watch may only echo its caller's position, which counts only if the replicas have reached it.
+        SequenceNumber position = changes.position();
+        if (!watch.wish.after().equals(Optional.of(position))
+                || watch.reports
+                        .executedBy(executors)
+                        .filter(at -> !position.isAfter(at))
+                        .isPresent()) {
+            links.seen.onVouched(position);
+        }
         close(watch, effects);
         effects.add(new ClientEffect.Watched(watch.wish.ticket(), changes));
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEffect;
@@ -18,9 +19,13 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Obstacle;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -32,7 +37,7 @@ class LocalReadTest {
     private static final PublicKey NEW_KEY =
             ConfigAndKeys.pbft(7).config().replicas().get(6).key();
 
-    private final ClientSteps client = ClientSteps.ofFourReplicas();
+    private ClientSteps client = ClientSteps.ofFourReplicas();
 
     private Read start(long ticket, int replica) {
         client.on(new ClientEvent.ReadLocally(
@@ -97,6 +102,82 @@ class LocalReadTest {
         timerOf(read);
         assertThat(sentTo(1)).isEqualTo(read);
         assertThat(answer(1, read, 9)).contains(completed(2));
+    }
+
+    /** Asks for a position, or polls from one. The replicas report that they have executed these positions. */
+    private void watch(Optional<SequenceNumber> after, long... executed) {
+        client.on(new ClientEvent.Watch(9, KeyRange.withPrefix(bytes("")), after, Duration.ZERO));
+        for (int replica = 0; replica < executed.length; replica++) {
+            SequenceNumber at = new SequenceNumber(executed[replica]);
+            WatchReply reply = new WatchReply(
+                    new ReplicaId(replica),
+                    new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 9),
+                    new WatchReply.Report(at, List.of(), at, at));
+            client.whatever()
+                    .on(new ClientEvent.WatchReplyReceived(
+                            client.cluster().replicaSealer(replica).seal(reply)));
+        }
+        assertThat(client.take()).anyMatch(ClientEffect.Watched.class::isInstance);
+    }
+
+    private void assertNeeds(long position) {
+        Read read = start(20, 3);
+        assertThat(answer(3, read, position - 1)).doesNotContain(completed(20));
+        assertThat(answer(3, read, position)).contains(completed(20));
+    }
+
+    @Test
+    void aReadSeesAWatchsStartingPositionWhichNoLiarCanRaise() {
+        watch(Optional.empty(), 1000, 9, 9);
+        assertNeeds(9);
+    }
+
+    @Test
+    void aReadSeesTheCallersPositionIfTheReplicasHaveReachedIt() {
+        watch(Optional.of(new SequenceNumber(9)), 9, 9, 9);
+        assertNeeds(9);
+    }
+
+    @Test
+    void aPositionOfTheCallerAndALiarBlocksNoRead() {
+        watch(Optional.of(new SequenceNumber(1000)), 1000, 9, 9);
+        assertThat(answer(3, start(1, 3), 9)).contains(completed(1));
+    }
+
+    private List<ClientEffect> answerFastRead(long stamp, int... replicas) {
+        for (int replica : replicas) {
+            client.whatever().repliesToRead(replica, 1, stamp, "v");
+        }
+        return client.take();
+    }
+
+    private void readFastAfterLocalAnswerAt(long position) {
+        client = ClientSteps.withFastReads();
+        answer(3, start(1, 3), position);
+        client.reads(2, "get").whatever();
+    }
+
+    @Test
+    void aReadSeesWhatAFastReadHasSeen() {
+        readFastAfterLocalAnswerAt(5);
+        assertThat(answerFastRead(9, 0, 1, 2)).contains(completed(2));
+        assertNeeds(9);
+    }
+
+    @Test
+    void aFastReadWithAnOlderStampNeedsTheReplicaThatWasAhead() {
+        readFastAfterLocalAnswerAt(9);
+        assertThat(answerFastRead(8, 0, 1, 2)).doesNotContain(completed(2));
+        assertThat(answerFastRead(8, 3)).contains(completed(2));
+    }
+
+    @Test
+    void aFastReadIsOrderedIfTheReplicaThatWasAheadDisagrees() {
+        readFastAfterLocalAnswerAt(9);
+        answerFastRead(8, 0, 1, 2);
+        List<ClientEffect> effects = answerFastRead(9, 3);
+        assertThat(effects).doesNotContain(completed(2));
+        assertThat(ClientSteps.messagesIn(effects, Request.class)).hasSize(1);
     }
 
     @Test

@@ -60,7 +60,7 @@ final class ClientOptions {
             throws IOException, InterruptedException {
         return use(kv -> {
             try {
-                return await(read.apply(new KvClient(source.open(kv.bft(), key.path()))));
+                return await(read.apply(new KvClient(source.open(kv.bft()))));
             } catch (InvocationException e) {
                 throw e.reason() == InvocationException.Reason.TIMEOUT ? CliException.failure(e.getMessage()) : e;
             }

@@ -143,8 +143,9 @@ public final class GatewayOptions {
             if (guard.admitsWriters() && apis.stream().anyMatch(Api::hasWrites)) {
                 OutcomeQuota.check(latest.limits(), requiresKeys);
             }
-            Optional<BftClient> local =
-                    source.isChosen() ? Optional.of(source.open(client, key.path())) : Optional.empty();
+            Optional<LocalSource> local = source.isChosen()
+                    ? Optional.of(new LocalSource(source.open(client), source.number()))
+                    : Optional.empty();
             try (Server server = new Server(
                     address,
                     tls.map(files -> files::context),
@@ -156,7 +157,7 @@ public final class GatewayOptions {
                 Thread hook = new Thread(() -> stop(server, client));
                 Runtime.getRuntime().addShutdownHook(hook);
                 try {
-                    supervise(server, guard, tls, local);
+                    supervise(server, guard, tls);
                 } finally {
                     Runtime.getRuntime().removeShutdownHook(hook);
                 }
@@ -201,8 +202,7 @@ public final class GatewayOptions {
         }
     }
 
-    private void supervise(Server server, Guard guard, Optional<Tls> tls, Optional<BftClient> local)
-            throws InterruptedException {
+    private void supervise(Server server, Guard guard, Optional<Tls> tls) throws InterruptedException {
         Optional<String> failure = server.check();
         String url = HttpAddress.url(server.address()).replaceFirst("^http", tls.isPresent() ? "https" : "http");
         // Scripts wait for the beginning of this line.
@@ -219,7 +219,6 @@ public final class GatewayOptions {
                         () -> {
                             reload("tokens only if their lines are unchanged", () -> guard.reload(tokenFile()));
                             tls.ifPresent(pair -> reload("certificate", pair::load));
-                            local.ifPresent(source::follow);
                         },
                         files);
             } else if (++checksInReload > Health.PATIENCE_CHECKS) {

@@ -1,12 +1,15 @@
 package dev.quorate.gateway.http;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.client.Failures;
+import dev.quorate.core.runtime.SigningClient;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.operator.cli.ReadSource;
@@ -26,19 +29,22 @@ final class Health {
     /** A thread that gets no further for this many checks is blocked. Checks are the clock, so a paused process is not. */
     static final int PATIENCE_CHECKS = 20;
 
+    /** A client that has missed the rotation of its key takes up to ten seconds to find the new one. */
+    private static final int MOST_KEY_REFUSALS = 5;
+
     private final BftClient client;
-    private final Optional<BftClient> local;
+    private final Optional<LocalSource> local;
     private final LongSupplier largeResults;
     private final AtomicReference<String> failure = new AtomicReference<>();
     private volatile Optional<String> notReady = Optional.of("the gateway is starting");
     private volatile Optional<String> noLocalReads = notReady;
     private volatile boolean isDraining;
     private CompletableFuture<?> inspection = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> keyCheck = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> readCheck = CompletableFuture.completedFuture(null);
     private int checksInInspection;
+    private volatile int keyRefusalsInARow;
 
-    Health(BftClient client, Optional<BftClient> local, LongSupplier largeResults) {
+    Health(BftClient client, Optional<LocalSource> local, LongSupplier largeResults) {
         this.local = local;
         this.largeResults = largeResults;
         this.client = client;
@@ -64,7 +70,7 @@ final class Health {
     }
 
     Optional<String> whyNotReady() {
-        return whyNotServing().or(() -> notReady);
+        return whyNotServing().or(() -> notReady).or(() -> local.flatMap(source -> noLocalReads));
     }
 
     Optional<String> whyNotReadable() {
@@ -75,11 +81,15 @@ final class Health {
         return failure().or(() -> isDraining ? Optional.of("the gateway is stopping") : Optional.empty());
     }
 
-    /** Asks the replicas for their status, unless the last question is still open. Returns at once. */
+    /**
+     * Asks the replicas for their status, unless the last question is still open. Returns at once. It must not watch the cluster,
+     * because local reads would then wait for the position that it has learnt.
+     */
     void check() {
         if (local.isPresent() && readCheck.isDone()) {
-            readCheck = ReadSource.probe(local.get()).thenAccept(why -> noLocalReads = why);
+            readCheck = ReadSource.probe(local.get().view()).thenAccept(why -> noLocalReads = why);
         }
+        signerFailure().ifPresent(why -> setNotReady(Optional.of(why)));
         if (!inspection.isDone()) {
             if (++checksInInspection > PATIENCE_CHECKS) {
                 fail("its client thread is blocked");
@@ -87,27 +97,51 @@ final class Health {
             return;
         }
         checksInInspection = 0;
-        if (notReady.isPresent() && keyCheck.isDone()) {
-            keyCheck = keyRefusal(client).thenAccept(refusal -> refusal.ifPresent(this::fail));
-        }
+        AtomicReference<String> keyRefusal = new AtomicReference<>();
         Map<ReplicaId, ReplicaStatus> answers = new ConcurrentHashMap<>();
         CompletableFuture<?>[] asked = client.inspect().entrySet().stream()
                 .map(each -> each.getValue().handle((status, thrown) -> {
                     closure(thrown).ifPresent(this::fail);
+                    keyRefusal(client, thrown).ifPresent(keyRefusal::set);
                     return status == null ? null : answers.put(each.getKey(), status);
                 }))
                 .toArray(CompletableFuture<?>[]::new);
         // A status may be late because it waits behind large results, which show that the cluster works.
         long before = largeResults.getAsLong();
-        inspection = CompletableFuture.allOf(asked)
-                .thenRun(() -> setReady(largeResults.getAsLong() > before
-                        || ClusterHealth.of(client.cluster(), answers).isServing()));
+        int refusals = keyRefusalsInARow + 1;
+        inspection = CompletableFuture.allOf(asked).thenRun(() -> {
+            keyRefusalsInARow = keyRefusal.get() == null ? 0 : refusals;
+            if (keyRefusalsInARow > MOST_KEY_REFUSALS) {
+                fail(keyRefusal.get());
+            }
+            setNotReady(signerFailure().or(() -> judge(answers, largeResults.getAsLong() > before)));
+        });
     }
 
-    private void setReady(boolean isReady) {
-        Optional<String> next = isReady
-                ? Optional.empty()
-                : Optional.of("the gateway reaches too few working replicas: run the status command");
+    private Optional<String> signerFailure() {
+        return client instanceof SigningClient signing
+                ? signing.probeSigner().map(Throwable::getMessage)
+                : Optional.empty();
+    }
+
+    private Optional<String> judge(Map<ReplicaId, ReplicaStatus> answers, boolean mayBeLate) {
+        if (mayBeLate && answers.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterConfig config = client.cluster();
+        ClusterHealth cluster = ClusterHealth.of(config, answers);
+        if (!mayBeLate && !cluster.isServing()) {
+            return Optional.of("the gateway reaches too few working replicas: run the status command");
+        }
+        // If the replica has left, the local read says so.
+        return local.flatMap(source -> config.replicaNumbered(source.replica()))
+                .map(replica -> cluster.health(replica.id()))
+                .filter(health -> !health.isServing() && !(mayBeLate && health == ReplicaHealth.NO_ANSWER))
+                .map(health ->
+                        "reads from replica " + local.orElseThrow().replica() + " may be old: " + health.description());
+    }
+
+    private synchronized void setNotReady(Optional<String> next) {
         if (!next.equals(notReady) && failure().isEmpty()) {
             next.ifPresentOrElse(why -> LOG.warn("Not ready: {}", why), () -> LOG.info("Ready"));
         }
@@ -119,13 +153,17 @@ final class Health {
      * was away never closes, and only its timeouts tell of that. A watch asks without having anything ordered.
      */
     static CompletableFuture<Optional<String>> keyRefusal(BftClient client) {
-        return client.watch(KeyRange.withPrefix(Bytes.EMPTY)).handle((position, thrown) -> {
-            int refusing = Futures.unwrap(thrown) instanceof InvocationException e ? Failures.keyRefusals(e) : 0;
-            return refusing < client.cluster().n() - client.cluster().f()
-                    ? closure(thrown)
-                    : Optional.of(
-                            "the replicas do not admit this client's key: give the gateway the current cluster.yaml, and a key from it");
-        });
+        return client.watch(KeyRange.withPrefix(Bytes.EMPTY))
+                .handle((position, thrown) -> keyRefusal(client, thrown).or(() -> closure(thrown)));
+    }
+
+    private static Optional<String> keyRefusal(BftClient client, Throwable thrown) {
+        int refusing = Futures.unwrap(thrown) instanceof InvocationException e ? Failures.keyRefusals(e) : 0;
+        return refusing == 0
+                        || refusing < client.cluster().n() - client.cluster().f()
+                ? Optional.empty()
+                : Optional.of(
+                        "the replicas do not admit this client's key: give the gateway the current cluster.yaml, and a key from it");
     }
 
     private static Optional<String> closure(Throwable thrown) {

@@ -47,7 +47,7 @@ public final class Server implements AutoCloseable {
             InetSocketAddress address,
             Optional<Supplier<SslContext>> tls,
             BftClient client,
-            Optional<BftClient> local,
+            Optional<LocalSource> local,
             List<Api> apis,
             Guard guard,
             Capacity capacity) {

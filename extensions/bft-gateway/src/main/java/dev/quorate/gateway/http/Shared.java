@@ -11,13 +11,15 @@ record Shared(
         Routes routes, Guard guard, Capacity capacity, Workers workers, Health health, Meters meters, RequestLog log) {
     static Shared of(
             BftClient client,
-            Optional<BftClient> local,
+            Optional<LocalSource> local,
             List<Api> apis,
             Guard guard,
             Capacity capacity,
             Workers workers) {
         WorkerClient served = new WorkerClient(
-                local.orElse(client), workers, capacity.memory().maxBytes() / 2);
+                local.map(LocalSource::view).orElse(client),
+                workers,
+                capacity.memory().maxBytes() / 2);
         Routes routes = new Routes(served, apis);
         Health health = new Health(client, local, served::largeResults);
         return new Shared(routes, guard, capacity, workers, health, new Meters(capacity, health), new RequestLog());

@@ -84,7 +84,7 @@ class UnattendedTest {
         ScriptedClient cluster = new ScriptedClient();
         cluster.outage = new InvocationException(InvocationException.Reason.TIMEOUT, "silent");
         Health plain = new Health(cluster, Optional.empty(), () -> 0);
-        Health local = new Health(cluster, Optional.of(client), () -> 0);
+        Health local = new Health(cluster, Optional.of(new LocalSource(client, 0)), () -> 0);
         plain.check();
         local.check();
         assertThat(plain.whyNotReadable()).isPresent();

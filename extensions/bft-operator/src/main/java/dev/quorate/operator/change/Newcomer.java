@@ -6,8 +6,10 @@ import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.backup.Seeding;
+import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.AddressArgument;
@@ -19,6 +21,8 @@ import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -103,11 +107,31 @@ final class Newcomer {
 
     /** The number of a replica that was never there, also if the files of one that was removed are still here. */
     private static int newNumber(ClusterFolder folder, ClusterConfig inForce, boolean avoidsKeys) throws IOException {
-        int number = highestNumber(inForce) + 1;
+        int number = Math.max(highestNumber(inForce), highestFormerNumber(folder, inForce)) + 1;
         while ((avoidsKeys && Files.exists(folder.replicaKey(number))) || hasUsedStore(folder, number)) {
             number++;
         }
         return number;
+    }
+
+    /** Clients that have pinned no key would take the newcomer for the removed replica whose number it has. */
+    private static int highestFormerNumber(ClusterFolder folder, ClusterConfig inForce) throws IOException {
+        Path directory = folder.configurationsDirectory();
+        Collection<Path> files = Files.exists(directory)
+                ? EpochFile.CONFIGURATION.list(directory).values()
+                : List.of();
+        int highest = 0;
+        for (Path file : files) {
+            try {
+                ClusterConfig former = ClusterConfig.load(file);
+                highest = former.clusterId().equals(inForce.clusterId())
+                        ? Math.max(highest, highestNumber(former))
+                        : highest;
+            } catch (ConfigException e) {
+                // A damaged copy must not keep a failed replica from being replaced.
+            }
+        }
+        return highest;
     }
 
     private static int highestNumber(ClusterConfig config) {
