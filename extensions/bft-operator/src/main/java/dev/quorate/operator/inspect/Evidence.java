@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.service.LogText;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.Pipes;
@@ -89,6 +90,12 @@ public final class Evidence {
             return Bytes.wrap(given); // The binary form may hold an answer as one of its values.
         }
         String text = TextFiles.lenient(given).strip();
+        if (text.length() > UserFiles.HEAP_SHARE_BYTES / 4 && text.chars().anyMatch(each -> each > 0xFF)) {
+            // Each copy of such a text is several times as large. A receipt itself is ASCII.
+            throw refused(
+                    "too large for this heap, and not only a " + noun + ". Remove the rest, or raise Java's -Xmx",
+                    null);
+        }
         // Headers or a mail may surround the answer.
         int start = Math.max(0, text.indexOf('{'));
         int end = Math.max(start, text.lastIndexOf('}') + 1);
