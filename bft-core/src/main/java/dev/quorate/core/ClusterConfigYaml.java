@@ -83,7 +83,11 @@ final class ClusterConfigYaml {
 
     static ClusterConfig load(Path file) throws IOException {
         try {
-            return parse(TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES), file.toString());
+            String text = TextFiles.readWithPlainSpaces(file, MAX_FILE_BYTES);
+            if (text.isBlank()) {
+                throw new ConfigException(file + " is empty. Copy it again from another member");
+            }
+            return parse(text, file.toString());
         } catch (NoSuchFileException e) {
             throw new ConfigException("there is no cluster configuration " + file, e);
         } catch (UserFiles.RefusedException e) {

@@ -227,6 +227,9 @@ class ClusterConfigYamlTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll(file.toString(), "UTF-8");
 
+        Files.writeString(file, "");
+        assertThatThrownBy(() -> ClusterConfig.load(file)).hasMessageContaining(file + " is empty");
+
         Files.writeString(file, GOOD.replace("pbft\n", "paxos\n"));
         assertThatThrownBy(() -> ClusterConfig.load(file))
                 .isInstanceOf(ConfigException.class)
