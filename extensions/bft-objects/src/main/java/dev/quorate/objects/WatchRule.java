@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 /**
  * Decides who may {@linkplain Entries#watch watch} which keys of a stored collection. A watcher sees values without calling a
  * method, so no check in a method applies to it. A rule may read the object's state. Its changes to plain fields are rolled back
- * before the next call. It cannot write to stored collections, and {@link Agreed} is not available. A watcher
+ * before anything else sees them. It cannot write to stored collections, and {@link Agreed} is not available. A watcher
  * gets a gap instead of changes that the rule may not have allowed when they were made.
  *
  * <p>Unless the limit {@code maxPageEntries} is 0, the rule also decides who may {@linkplain Entries#read read} and {@linkplain Entries#prove prove} the keys. A read

@@ -57,7 +57,7 @@ public final class AccessChecks {
 
     void requireAdmitted(HostedObject object, Signature signature, Operation operation, StateMap state, CallMode mode)
             throws OperationRefusedException {
-        Optional<Guarded> guard = object.guard(mode);
+        Optional<Guarded> guard = object.guard();
         if (guard.isPresent()) {
             current.begin(operation, mode.isOrdered());
             tables.begin(state, false);
@@ -74,6 +74,7 @@ public final class AccessChecks {
 
     public boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         Table<?, ?> table = tables.holding(range.from(), range.to());
+        reachedByRule(table).ifPresent(HostedObject::undoStrayChanges);
         objects.forEach(HostedObject::distrust);
         tables.begin(state, false);
         try {
@@ -90,11 +91,17 @@ public final class AccessChecks {
     /** When the plain fields that the rule of a range may read have changed last; empty if it can read none. */
     public Optional<SequenceNumber> fieldsReadBy(KeyRange range) {
         return tables.find(range.from(), range.to())
-                .filter(table -> !table.hasConstantRule())
-                .flatMap(table -> objects.stream()
-                        .filter(object -> table.toString().startsWith(object.name() + "."))
-                        .findFirst())
+                .flatMap(this::reachedByRule)
                 .map(HostedObject::fieldsChangedAt);
+    }
+
+    /** The object of a collection, unless its rule cannot reach it. */
+    private Optional<HostedObject> reachedByRule(Table<?, ?> table) {
+        return table.hasConstantRule()
+                ? Optional.empty()
+                : objects.stream()
+                        .filter(object -> table.toString().startsWith(object.name() + "."))
+                        .findFirst();
     }
 
     byte[] answer(PageRead read, Operation operation, StateMap state) throws OperationRefusedException {

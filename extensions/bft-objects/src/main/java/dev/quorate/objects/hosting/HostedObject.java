@@ -52,10 +52,8 @@ public final class HostedObject {
     private PlainState state;
     /** The service version in effect. */
     private int inForce = Version.NEWEST;
-    /** Whether a fast read, a guard or a watch rule has run since the last ordered call. None of them may change the state. */
+    /** Whether a read, a guard or a watch rule has run since the fields were last compared. None of them may change the state. */
     private boolean isDistrusted;
-    /** Whether a guard, a watch rule or an ordered read was among them. Then a fast read looks for changes, too, which takes its time. */
-    private boolean hasCheckedRights;
 
     private SequenceNumber lastCalled = SequenceNumber.ZERO;
     private SequenceNumber fieldsChangedAt = SequenceNumber.ZERO;
@@ -162,15 +160,8 @@ public final class HostedObject {
      *     has neither
      */
     byte[] call(Call call, Callable<byte[]> invocation, CallMode mode) throws Exception {
-        if (mode == CallMode.FAST_READ) {
-            if (hasCheckedRights) {
-                undoStrayChanges();
-            }
-            isDistrusted = true;
-            return invocation.call();
-        }
         undoStrayChanges();
-        if (mode == CallMode.ORDERED_READ) {
+        if (mode == CallMode.FAST_READ || mode == CallMode.ORDERED_READ) {
             distrust();
             return invocation.call();
         }
@@ -183,7 +174,7 @@ public final class HostedObject {
         distrust();
         byte[] reply = invocation.call();
         if (state.isUnchanged()) {
-            trust();
+            isDistrusted = false;
             return reply;
         }
         Optional<String> field = state.changedField(inForce);
@@ -215,32 +206,25 @@ public final class HostedObject {
     }
 
     /** The object, if it guards its methods. What it changes meanwhile is undone. */
-    Optional<Guarded> guard(CallMode mode) {
+    Optional<Guarded> guard() {
         if (!(state.object() instanceof Guarded)) {
             return Optional.empty();
-        } else if (mode.isOrdered() || hasCheckedRights) {
-            undoStrayChanges(); // All replicas must decide from the same state.
         }
+        undoStrayChanges(); // All replicas must decide from the same state.
         distrust();
         return Optional.of((Guarded) state.object());
     }
 
-    /** A guard, a watch rule or an ordered read is about to run. The next call undoes its changes first. */
+    /** A read, a guard or a watch rule is about to run. Whatever runs next undoes its changes first. */
     void distrust() {
         isDistrusted = true;
-        hasCheckedRights = true;
     }
 
     void undoStrayChanges() {
         if (isDistrusted && !state.isUnchanged()) {
             renew(); // The fields may have changed at this replica only.
         }
-        trust();
-    }
-
-    private void trust() {
         isDistrusted = false;
-        hasCheckedRights = false;
     }
 
     /**
