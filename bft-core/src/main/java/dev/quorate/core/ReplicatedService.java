@@ -71,7 +71,8 @@ public interface ReplicatedService {
     /**
      * Executes a fast read, for {@link BftClient#read} in a cluster with {@code fastReads}. It must not change the state.
      * {@link #execute} must accept the same operation and give the same result, because the read falls back to consensus if too
-     * few replicas agree. If this method throws, as it does by default, the read falls back at once.
+     * few replicas agree. If this method throws, as it does by default, the read falls back at once. A
+     * {@linkplain BftClient#readingFrom local read} calls this method too, but fails instead, and its replica logs the exception.
      */
     default ReadResult read(Operation operation) throws Exception {
         throw new UnsupportedOperationException("this service supports only ordered reads");

@@ -23,6 +23,7 @@ import dev.quorate.core.TestOperations;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
@@ -309,6 +310,46 @@ class ServiceRunnerTest {
         public boolean accepts(List<Operation> operations, byte[] prediction) {
             throw new Clumsiness();
         }
+    }
+
+    @Test
+    void eachNewWayInWhichALocalReadFailsIsLogged() {
+        ServiceRunner runner = reading(operation -> {
+            switch (operation.asString()) {
+                case "time" -> assertThat(operation.time()).isNotNull();
+                case "bug" ->
+                    Collections.unmodifiableList(new ArrayList<String>()).sort(null);
+                default -> assertThat(operation.random()).isNotNull();
+            }
+            return ReadResult.of(new byte[0]);
+        });
+
+        assertThat(loggedBy(runner, 1, "time"))
+                .as("a fast read is ordered instead")
+                .isEmpty();
+        assertThat(loggedBy(runner, Read.FIRST_LOCAL, "time", "time", "time", "time", "bug", "random"))
+                .hasSize(5)
+                .anyMatch(cause -> cause.contains("local read has no agreed values"));
+    }
+
+    /** Makes failing reads, and returns the exceptions that are logged. */
+    private static List<String> loggedBy(ServiceRunner runner, long number, String... reads) {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(ServiceRunner.class);
+        logger.addAppender(log);
+        try {
+            for (String read : reads) {
+                Effect.Read effect = new Effect.Read(
+                        new RequestId(new ClientId(0), 1, number), Bytes.wrap(read.getBytes(StandardCharsets.UTF_8)));
+                assertThat(runner.read(effect).result()).isEqualTo(Result.error(Result.Outcome.SERVICE_FAILED));
+            }
+        } finally {
+            logger.detachAppender(log);
+        }
+        return log.list.stream()
+                .map(event -> String.valueOf(event.getThrowableProxy().getMessage()))
+                .toList();
     }
 
     private interface Reader {

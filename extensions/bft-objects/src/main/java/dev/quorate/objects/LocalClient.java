@@ -60,8 +60,14 @@ public final class LocalClient implements BftClient {
     private final ClientId self;
 
     private final boolean ownsBackup;
+    private final boolean readsLocally;
 
     private LocalClient(LocalHost host, ClientId self, boolean ownsBackup) {
+        this(host, self, ownsBackup, false);
+    }
+
+    private LocalClient(LocalHost host, ClientId self, boolean ownsBackup, boolean readsLocally) {
+        this.readsLocally = readsLocally;
         this.ownsBackup = ownsBackup;
         this.host = host;
         this.self = self;
@@ -212,19 +218,19 @@ public final class LocalClient implements BftClient {
             host.rules.limits().requireOperationFits(operation.length);
             fireDueTimers();
             host.position = host.position.plus(1);
-            result = answer(() -> host.execute(agree(Bytes.copyOf(operation))));
-            result = result.isCompletedExceptionally() ? result : unlessTooLarge(result.join());
+            result = unlessTooLarge(answer(() -> host.execute(agree(Bytes.copyOf(operation)))));
             fireDueTimers();
         }
         wakeWatches();
         return result;
     }
 
-    private CompletableFuture<byte[]> unlessTooLarge(byte[] result) {
+    private CompletableFuture<byte[]> unlessTooLarge(CompletableFuture<byte[]> answer) {
+        byte[] result = answer.isCompletedExceptionally() ? null : answer.join();
         return result != null && result.length > host.rules.maxResultBytes()
                 ? CompletableFuture.failedFuture(new InvocationException(
                         InvocationException.Reason.RESULT_TOO_LARGE, "the result exceeds the limit maxResultBytes"))
-                : CompletableFuture.completedFuture(result);
+                : answer;
     }
 
     private Operation agree(Bytes operation) throws Exception {
@@ -273,7 +279,9 @@ public final class LocalClient implements BftClient {
     /** Acts like {@link #invoke}, as in a cluster without fast reads. On a backup, it fires no timer and takes no position. */
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        if (host.backup.isEmpty()) {
+        if (readsLocally) {
+            return readLocally(operation);
+        } else if (host.backup.isEmpty()) {
             return invoke(operation);
         }
         synchronized (host) {
@@ -282,10 +290,22 @@ public final class LocalClient implements BftClient {
         }
     }
 
-    /** Returns a view that reads the same state, since there is only one copy. */
+    private CompletableFuture<byte[]> readLocally(byte[] operation) {
+        synchronized (host) {
+            host.requireOpen();
+            host.rules.limits().requireOperationFits(operation.length);
+            Operation read = host.asServiceSees(Operation.ofFastRead(self, host.position, Bytes.copyOf(operation)));
+            return unlessTooLarge(answer(() -> host.service.read(read).value()));
+        }
+    }
+
+    /**
+     * Returns a view whose reads are local, whatever the replica's number. As in a cluster, they go to {@link ReplicatedService#read},
+     * and fail if they need the agreed time, random numbers or a prediction.
+     */
     @Override
     public BftClient readingFrom(int replica) {
-        return as(self.value());
+        return new LocalClient(host, self, false, true);
     }
 
     @Override

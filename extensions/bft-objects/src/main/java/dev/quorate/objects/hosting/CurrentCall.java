@@ -107,8 +107,10 @@ public final class CurrentCall implements Agreed {
     private Operation ordered() {
         Operation present = present();
         if (!isOrdered) {
-            // The replica then has the read ordered, and it is called again with agreed values.
-            throw new UnsupportedOperationException("Agreed is unavailable in fast reads");
+            // A fast read is then ordered, and called again with agreed values.
+            throw new UnsupportedOperationException(
+                    "a fast or local read has no agreed time, random numbers, position or prediction,"
+                            + " so this read has to be ordered: call it without readingFrom or --read-from");
         }
         return present;
     }
