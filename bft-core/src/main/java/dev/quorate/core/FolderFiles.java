@@ -64,9 +64,17 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
      */
     private static boolean mayWrite(ClusterFolder folder, Path key, ClusterConfig inForce) throws IOException {
         return inForce.epoch().renewals() == 0
-                && (Files.exists(ClusterFolder.next(key))
-                        || folder.numbersOfKeys(Role.REPLICA).stream()
-                                .noneMatch(number -> Files.exists(folder.storeDirectory(number))));
+                && (Files.exists(ClusterFolder.next(key)) || !(hasReplica(folder) || hasReplica(homeOfConfig(folder))));
+    }
+
+    /** The file may be a link into a replica's directory. */
+    private static ClusterFolder homeOfConfig(ClusterFolder folder) throws IOException {
+        return new ClusterFolder(folder.configFile().toRealPath().getParent());
+    }
+
+    private static boolean hasReplica(ClusterFolder folder) throws IOException {
+        return folder.numbersOfKeys(Role.REPLICA).stream()
+                .anyMatch(number -> Files.exists(folder.storeDirectory(number)));
     }
 
     private static List<Identity> nextIdentities(Path file) {

@@ -29,6 +29,7 @@ public enum DurableWrite {
     FOLDER_SECRET,
     /**
      * A file that keeps the mode of the one it replaces, or else gets the default mode. Several processes may replace it at once.
+     * A symbolic link stays, and its target is replaced.
      */
     FOLDER_FILE;
 
@@ -45,7 +46,8 @@ public enum DurableWrite {
     }
 
     /** Creates or replaces a file atomically: after a crash it has either the old content or {@code bytes}. */
-    public void replace(Path file, byte[] bytes) throws IOException {
+    public void replace(Path name, byte[] bytes) throws IOException {
+        Path file = this == FOLDER_FILE && Files.isSymbolicLink(name) ? PrivateFiles.targetOf(name) : name;
         if (this == FOLDER_FILE) {
             Scratch.ifPossible(() -> deleteAbandoned(file.toAbsolutePath().getParent()));
             String ending = "." + ProcessHandle.current().pid() + "." + UUID.randomUUID() + ".partial";

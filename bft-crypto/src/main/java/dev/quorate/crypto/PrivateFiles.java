@@ -133,6 +133,43 @@ public final class PrivateFiles {
         }
     }
 
+    /** Returns the file to which a symbolic link leads. Throws if another user could direct a write through that link. */
+    static Path targetOf(Path link) throws IOException {
+        var unused = exists(link); // Throws if links form a loop.
+        return hasPermissions(link) ? follow(link.toAbsolutePath(), ownUid(), link) : link.toRealPath();
+    }
+
+    private static Path follow(Path path, Object self, Path link) throws IOException {
+        if (path.getParent() == null) {
+            return path;
+        }
+        Path step =
+                follow(path.getParent(), self, link).resolve(path.getFileName()).normalize();
+        if (Files.notExists(step, NOFOLLOW_LINKS)) {
+            return step;
+        }
+        Map<String, Object> own = Files.readAttributes(step, "unix:uid,isDirectory,isSymbolicLink", NOFOLLOW_LINKS);
+        boolean isLink = own.get("isSymbolicLink").equals(true);
+        // A directory's owner could swap its entries for links after this check.
+        boolean canRedirect =
+                isLink || (self.equals(ROOT) && own.get("isDirectory").equals(true));
+        if (canRedirect && !own.get("uid").equals(ROOT) && !own.get("uid").equals(self)) {
+            throw new IOException(link + " is a symbolic link, and is not followed because " + step
+                    + " belongs to another user. Run this as that user, or replace the link with a copy of its target");
+        }
+        return isLink ? follow(step.resolveSibling(Files.readSymbolicLink(step)), self, link) : step;
+    }
+
+    /** The module java.base tells only the user's name, which a container may lack. */
+    private static Object ownUid() throws IOException {
+        Path probe = Files.createTempFile("quorate-uid", "");
+        try {
+            return Files.getAttribute(probe, "unix:uid", NOFOLLOW_LINKS);
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
     /**
      * Creates a directory to replace {@code model}, unless it exists. It grants other users no more access than the model does
      * and, if root creates it, gets the model's owner.

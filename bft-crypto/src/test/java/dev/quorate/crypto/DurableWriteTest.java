@@ -2,11 +2,13 @@ package dev.quorate.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.IntStream;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisabledOnOs(OS.WINDOWS)
 class DurableWriteTest {
@@ -55,6 +58,49 @@ class DurableWriteTest {
                 .isInstanceOf(IOException.class);
 
         assertThat(dir.toFile().list()).containsExactly("folder");
+    }
+
+    @Test
+    void aLinkStaysAndItsTargetIsReplaced() throws IOException {
+        Path target =
+                Files.writeString(Files.createDirectory(dir.resolve("shared")).resolve("file"), "old");
+        Files.createSymbolicLink(dir.resolve("current"), Path.of("shared"));
+        Path link = Files.createSymbolicLink(
+                Files.createDirectory(dir.resolve("own")).resolve("link"), Path.of("../current/file"));
+
+        DurableWrite.FOLDER_FILE.replace(link, "new");
+        assertThat(target).hasContent("new");
+        Files.delete(target);
+        DurableWrite.FOLDER_FILE.replace(link, "newer");
+
+        assertThat(target).hasContent("newer");
+        assertThat(link).isSymbolicLink();
+    }
+
+    @Test
+    void aLoopOfLinksIsRefused() throws IOException {
+        Path link = Files.createSymbolicLink(dir.resolve("link"), Path.of("link"));
+
+        assertThatThrownBy(() -> DurableWrite.FOLDER_FILE.replace(link, "new")).isInstanceOf(IOException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "own/link", "between", "between/link", "shared"})
+    void rootFollowsNoLinkThatAnotherUserCouldRedirect(String foreign) throws IOException {
+        assumeTrue(Files.getAttribute(dir, "unix:uid").equals(0), "only root can give files away");
+        Path target =
+                Files.writeString(Files.createDirectory(dir.resolve("shared")).resolve("file"), "old");
+        Path between = Files.createSymbolicLink(
+                Files.createDirectory(dir.resolve("between")).resolve("link"), target);
+        Path link = Files.createSymbolicLink(
+                Files.createDirectory(dir.resolve("own")).resolve("link"), between);
+        Files.setAttribute(dir.resolve(foreign), "unix:uid", 4242, LinkOption.NOFOLLOW_LINKS);
+
+        assertThatThrownBy(() -> DurableWrite.FOLDER_FILE.replace(link, "new"))
+                .hasMessageContaining(dir.resolve(foreign) + " belongs to another user");
+
+        assertThat(link).isSymbolicLink().hasContent("old");
+        assertThat(Files.getAttribute(target, "unix:uid")).isEqualTo(0);
     }
 
     @Test

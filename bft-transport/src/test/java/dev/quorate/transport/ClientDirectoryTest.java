@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client whose directory no replica and no command keeps current. */
@@ -48,6 +50,24 @@ class ClientDirectoryTest {
 
                 Patience.eventually()
                         .until(() -> Files.readString(own.configFile()).equals(next.toYaml()));
+            }
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aLinkedConfigurationIsStoredInItsTarget(@TempDir Path shared) throws Exception {
+        try (TestCluster cluster = TestCluster.of(Counter::new).clients(2).open()) {
+            ClusterFolder own = copyForClient(cluster);
+            Path target = Files.move(own.configFile(), shared.resolve("current.yaml"));
+            Files.createSymbolicLink(own.configFile(), target);
+            try (BftClient client = own.connect(1)) {
+                ClusterConfig next = cluster.change(change -> change.limit(Limit.KEYED_CALL_MIB, 7));
+                client.invoke(Counter.add(1)).get();
+
+                Patience.eventually()
+                        .until(() -> Files.readString(own.configFile()).equals(next.toYaml()));
+                assertThat(own.configFile()).isSymbolicLink();
             }
         }
     }
