@@ -112,12 +112,12 @@ def encode(shape, value):
     if shape.kind in ("", "["):
         return b"\1" + block(value)
     if shape.kind == "(":
-        return b"\1" + encode_all(shape.parts, value.values())
+        return b"\1" + encode_all(shape.parts, [value[label] for label in shape.labels])
     if shape.kind == "{":
         (name, content), = value.items()
         index = [part.name for part in shape.parts].index(name)
         return b"\1" + varint(index) + encode(shape.parts[index], content)
-    elements = value.items() if isinstance(value, dict) else ([each] if len(shape.parts) == 1 else each.values() for each in value)
+    elements = value.items() if isinstance(value, dict) else ([each] if len(shape.parts) == 1 else [each["key"], each["value"]] for each in value)
     is_sorted = shape.name.startswith(("Sorted", "Navigable", "Tree"))
     return bytes([1, is_sorted]) + varint(len(value)) + b"".join(encode_all(shape.parts, each) for each in elements)
 
@@ -188,7 +188,7 @@ def decode_entry(shared, own, line):
 
 
 def shows(given, value):
-    """Whether parsed JSON is exactly this value. Python's == would ignore the order of members, and take true for 1."""
+    """Whether parsed JSON is exactly this value. Python's == would take true for 1."""
     if isinstance(value, bytes):
         value = base64.b64encode(value).decode()
     elif isinstance(value, str) and re.search("[\ud800-\udfff]", value):
@@ -198,7 +198,7 @@ def shows(given, value):
     if type(given) is not type(value):
         return False
     if isinstance(value, dict):
-        return list(given) == list(value) and all(map(shows, given.values(), value.values()))
+        return given.keys() == value.keys() and all(shows(given[name], value[name]) for name in value)
     return len(given) == len(value) and all(map(shows, given, value)) if isinstance(value, list) else given == value
 
 

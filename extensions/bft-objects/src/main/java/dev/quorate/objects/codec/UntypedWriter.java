@@ -12,7 +12,6 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -65,7 +64,7 @@ public final class UntypedWriter {
     private static void writeContent(Shape shape, Object value, CodedOutputStream out) throws IOException {
         switch (shape.kind()) {
             case SIMPLE, ENUM -> out.writeStringNoTag((String) value);
-            case RECORD -> writeAll(shape.parts(), valuesOf(value), out);
+            case RECORD -> writeAll(shape.parts(), valuesOf(value, shape.labels()), out);
             case SEALED -> {
                 Map.Entry<?, ?> chosen =
                         ((Map<?, ?>) value).entrySet().iterator().next();
@@ -87,14 +86,16 @@ public final class UntypedWriter {
             } else {
                 writeAll(
                         shape.parts(),
-                        shape.parts().size() == 1 ? Collections.singletonList(element) : valuesOf(element),
+                        shape.parts().size() == 1
+                                ? Collections.singletonList(element)
+                                : valuesOf(element, List.of("key", "value")),
                         out);
             }
         }
     }
 
-    private static List<?> valuesOf(Object object) {
-        return new ArrayList<>(((Map<?, ?>) object).values());
+    private static List<?> valuesOf(Object object, List<String> names) {
+        return names.stream().map(((Map<?, ?>) object)::get).toList();
     }
 
     private static Object parse(String shape, String text) {

@@ -133,11 +133,11 @@ public final class JsonText {
         return json.equals(of(members)) || shows(readExactly(json), members);
     }
 
-    /** Whether something that {@link #readExactly} has read is what {@link #write} makes of a value, however a JDK or tool spells it. */
+    /** Whether something that {@link #readExactly} has read is what {@link #write} makes of a value, however a JDK or tool spells it or orders its members. */
     public static boolean shows(Object shown, Object value) {
         if (value instanceof Map<?, ?> members) {
             return shown instanceof Map<?, ?> given
-                    && List.copyOf(given.keySet()).equals(List.copyOf(members.keySet()))
+                    && given.keySet().equals(members.keySet())
                     && members.keySet().stream().allMatch(name -> shows(given.get(name), members.get(name)));
         } else if (value instanceof List<?> elements) {
             return shown instanceof List<?> given

@@ -55,8 +55,9 @@ final class ChainFormat {
      * @param link that of the line before; null if it is unknown
      */
     Optional<ExportLine> parse(String text, long number, Digest link, SignedHead head) {
+        Map<String, Object> members = JsonText.read(text); // Its advice on the heap must reach the user.
         try {
-            return parse(JsonText.read(text), number, link).filter(line -> JsonText.represents(text, next(line, head)));
+            return parse(members, number, link).filter(line -> JsonText.represents(text, next(line, head)));
         } catch (RuntimeException e) {
             return Optional.empty();
         }

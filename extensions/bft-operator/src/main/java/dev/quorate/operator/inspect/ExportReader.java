@@ -136,7 +136,13 @@ final class ExportReader {
     private ExportLine parseChained(long number) {
         enter(head.epoch());
         format = format == null ? new ChainFormat(cluster) : format;
-        return format.parse(text, number, link, head).orElseThrow(() -> differs(number));
+        Optional<ExportLine> line;
+        try {
+            line = format.parse(text, number, link, head);
+        } catch (CliException e) {
+            throw lines.refused(e.getMessage());
+        }
+        return line.orElseThrow(() -> differs(number));
     }
 
     private void beginPage(List<Receipt> receipts) throws InvalidProofException {
@@ -198,8 +204,7 @@ final class ExportReader {
     }
 
     private CliException differs(long number) {
-        return lines.refused(
-                "entry " + number + " differs from what the replicas have signed, in its members or their order");
+        return lines.refused("entry " + number + " differs from what the replicas have signed");
     }
 
     private long number(String digits) {

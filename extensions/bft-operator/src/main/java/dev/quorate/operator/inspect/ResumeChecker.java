@@ -13,7 +13,6 @@ import dev.quorate.operator.cli.JsonText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -108,6 +107,6 @@ final class ResumeChecker implements ExportReader.Checker {
             expected.putAll(Map.of("outcome", "answered", "resultBytes", entry.value()));
             expected.putIfAbsent("callBytes", entry.operation());
         }
-        return JsonText.shows(new TreeMap<>(given), new TreeMap<>(expected));
+        return JsonText.shows(given, expected);
     }
 }

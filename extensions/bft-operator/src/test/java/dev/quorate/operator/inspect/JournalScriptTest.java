@@ -11,6 +11,7 @@ import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.StoredEntry;
+import dev.quorate.operator.cli.JsonText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -28,6 +29,7 @@ import java.time.Period;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +99,8 @@ class JournalScriptTest {
                 Map<Integer, Set<String>> numbered,
                 Optional<Optional<String>> nested);
 
+        void counts(Map<String, Integer> counts);
+
         void fail(int code) throws CodedException;
     }
 
@@ -117,6 +122,9 @@ class JournalScriptTest {
                 SortedMap<String, byte[]> named,
                 Map<Integer, Set<String>> numbered,
                 Optional<Optional<String>> nested) {}
+
+        @Override
+        public void counts(Map<String, Integer> counts) {}
 
         @Override
         public void fail(int code) throws CodedException {
@@ -159,6 +167,41 @@ class JournalScriptTest {
         assertThat(cluster.export(export)).content().contains("entryBytes", "replyType", "\"failed\"");
         auditor.expect(0, "", CHECK, cluster.save(dir).configFile(), export, "--strict");
         auditor.repeatInPython();
+    }
+
+    @Test
+    void aToolMaySortTheMembers() throws Exception {
+        Auditor auditor = new Auditor(dir);
+        callWithEveryType();
+        SortedMap<String, byte[]> named = new TreeMap<>(Map.of("a", new byte[0], "b", new byte[1]));
+        ObjectClient.of(Everything.class, cluster).containers(null, named, null, Optional.empty());
+        Map<String, Integer> unsorted = new LinkedHashMap<>(Map.of("b", 1));
+        unsorted.put("a", 2);
+        ObjectClient.of(Everything.class, cluster).counts(unsorted);
+        Path trusted = cluster.save(dir).configFile();
+        String export = withSortedMembers(cluster.export(dir.resolve("export")));
+
+        auditor.expect(0, "", CHECK, trusted, write(export));
+        auditor.expect(2, "differs", CHECK, trusted, write(export.replace("{\"a\":2,\"b\":1}", "{\"a\":1,\"b\":2}")));
+        auditor.expect(0, "", CHECK, SAMPLE.resolveSibling("cluster.yaml"), write(withSortedMembers(SAMPLE)));
+        auditor.repeatInPython();
+    }
+
+    private static String withSortedMembers(Path export) throws IOException {
+        return Files.readAllLines(export).stream()
+                .map(line -> JsonText.of(sorted(JsonText.readExactly(line))) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static Object sorted(Object json) {
+        if (json instanceof Map<?, ?> members) {
+            Map<Object, Object> sorted = new TreeMap<>();
+            members.forEach((name, value) -> sorted.put(name, sorted(value)));
+            return sorted;
+        }
+        return json instanceof List<?> all
+                ? all.stream().map(JournalScriptTest::sorted).toList()
+                : json;
     }
 
     @Test
