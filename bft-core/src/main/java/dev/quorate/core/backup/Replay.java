@@ -227,7 +227,10 @@ final class Replay {
             noteUnrecordedAfter(execution.executed());
         }
         // Replicas discard RESULTS at a stable checkpoint, whose state was compared instead.
+        // So only a stale or forged backup has any, and they prove no change.
         unrecorded.headSet(stable, true).clear();
+        changed.headMap(stable, true).clear();
+        sources.headMap(stable, true).clear();
         while (!execution.hasEnded() && !isAtRest()) {
             execute(execution.executed().next(), Batches.nullBatch(), false);
         }

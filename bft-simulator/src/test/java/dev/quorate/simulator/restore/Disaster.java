@@ -3,6 +3,7 @@ package dev.quorate.simulator.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -123,7 +124,11 @@ final class Disaster {
                 folder,
                 set.config().clusterId(),
                 List.of(0),
-                (old, last, changes, unrecorded, first) -> service.unrecorded = unrecorded,
+                (old, last, changes, unrecorded, first) -> {
+                    service.unrecorded = unrecorded;
+                    service.changes = changes;
+                    return service;
+                },
                 step -> {});
         return service;
     }
@@ -134,6 +139,11 @@ final class Disaster {
         private final Map<String, String> replayed = new HashMap<>();
         private long atCheckpoint;
         private NumberRanges unrecorded;
+        private ChangedResults changes;
+
+        ChangedResults changes() {
+            return changes;
+        }
 
         NumberRanges unrecorded() {
             return unrecorded;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ChangedResults;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
@@ -31,6 +32,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
@@ -54,6 +56,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -218,17 +221,39 @@ class LyingSurvivorTest {
                 .hasMessageContaining("prove that the cluster reached");
     }
 
-    /** The liar signs the root of replica 0, and shows the certificate only in its backup. */
     @Test
-    void aStateThatNoReplayGivesAgainIsRecoveredFromTheStoreThatSignedIt() throws IOException {
+    void anInventedResultIsListedOnlyAboveTheStableCheckpoint() throws IOException {
+        executeWithoutStableCheckpoint(5);
+        PlayedReplica liar = scenario.played(2);
+        Path lie = file(
+                0,
+                stableWithLiar(),
+                liar.seal(new Results(liar.id(), new SequenceNumber(4), Digest.sha256(Bytes.wrap(new byte[1])))),
+                liar.seal(new Results(liar.id(), new SequenceNumber(5), Digest.sha256(Bytes.wrap(new byte[1])))));
+        Disaster disaster = new Disaster(scenario, directory.resolve("parties"), 2);
+
+        ChangedResults changes =
+                restored(lie, disaster.backup(0), disaster.backup(1)).changes();
+
+        assertThat(changes.calls()).containsOnlyKeys(new SequenceNumber(5));
+        assertThat(changes.sources()).isEqualTo(Map.of(new SequenceNumber(5), List.of(lie)));
+    }
+
+    private void executeWithoutStableCheckpoint(int calls) {
         scenario =
                 Scenario.minbft(3).limit(Limit.CHECKPOINT_INTERVAL, 4).played(2).start();
         scenario.lose(Flow.of(Checkpoint.class).to(0, 1));
-        for (int i = 0; i < 4; i++) {
-            scenario.client(0).invoke("add x 1");
+        for (int i = 0; i < calls; i++) {
+            scenario.client(0).invoke("add x " + (i + 1));
             scenario.runUntil(scenario.client(0)::isIdle, Duration.ofMinutes(1));
         }
         scenario.runFor(Duration.ofMillis(100));
+    }
+
+    /** The liar signs the root of replica 0, and shows the certificate only in its backup. */
+    @Test
+    void aStateThatNoReplayGivesAgainIsRecoveredFromTheStoreThatSignedIt() throws IOException {
+        executeWithoutStableCheckpoint(4);
         Path lie = file(0, stableWithLiar());
         Disaster disaster = new Disaster(scenario, directory.resolve("parties"), 2);
         List<Path> first = List.of(lie, disaster.backup(0), disaster.backup(1));
