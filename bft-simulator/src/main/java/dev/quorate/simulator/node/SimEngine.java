@@ -135,6 +135,11 @@ final class SimEngine implements StateEngine {
     }
 
     @Override
+    public void inspect() throws StoreException {
+        engine.inspect();
+    }
+
+    @Override
     public void dropSalvage() throws StoreException {
         engine.dropSalvage();
     }
