@@ -9,7 +9,10 @@ import dev.quorate.core.client.link.CallTimes;
 final class CallWindow {
     private static final int TARGETS_IN_A_TIMEOUT = 3;
 
-    /** Cutting a window this small costs more batching than it saves time, so that waits until a call has nearly timed out. */
+    /**
+     * Cutting a window this small costs more batching than it saves time, so that waits until a call has nearly timed out. Otherwise
+     * three times as many calls fail in the row {@code trial-on-overloaded-machines}.
+     */
     private static final int FIRST_MINIMUM = 4;
 
     private final CallTimes times;
