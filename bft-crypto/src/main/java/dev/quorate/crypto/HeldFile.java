@@ -37,7 +37,7 @@ public final class HeldFile {
         }
     }
 
-    /** @param remedy a sentence for the message of the {@link NoSuchFileException} */
+    /** Throws a {@link NoSuchFileException} unless the file is in place. Its message ends with {@code remedy}. */
     public void requireInPlace(String remedy) throws IOException {
         if (!isInPlace()) {
             throw new NoSuchFileException(

@@ -9,9 +9,9 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.request.FairQueue;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * reads have taken. All times are measured, in nanoseconds. Thread-safe.
  *
  * <p>A read that keeps other work waiting runs up a <i>debt</i>, which passing time repays. Up to one slice of each read goes to a debt
- * of all readers, who let other work go first while that exceeds a slice. The rest goes to a debt of the long readers, who rest until it is
- * repaid. So one long read delays the reads of other clients only by its own length.
+ * of all readers, who let other work go first while that exceeds a slice. Its own client rests for the remainder, times the number of
+ * clients that rest. So one long read delays the reads of other clients only by its own length.
  *
  * <p>Bound: the reads that the protocol has admitted.
  */
@@ -56,8 +56,8 @@ final class ReadShare {
     /** Those behind other tasks. */
     private final Deque<Waiting> arrived = new ArrayDeque<>();
 
-    /** The clients that have added to {@link #longDebt}. */
-    private final Set<ClientId> resting = new TreeSet<>();
+    /** The value of {@link #repaid} at which each resting client may read again. */
+    private final Map<ClientId, Long> resting = new TreeMap<>();
 
     private FairQueue<Waiting> ready = new FairQueue<>();
     private long tasksQueued;
@@ -65,7 +65,7 @@ final class ReadShare {
     private boolean isInTask;
     private boolean hasTurn;
     private long commonDebt;
-    private long longDebt;
+    private long repaid;
     private long repaidAt;
 
     ReadShare(Supplier<Limits> limits) {
@@ -76,7 +76,7 @@ final class ReadShare {
         arrived.add(new Waiting(read, done, tasksQueued, now));
     }
 
-    /** The tasks that have not begun were dropped, and a turn may have been among them. */
+    /** The tasks that have not begun are about to be dropped, and a turn may be among them. */
     synchronized void drop() {
         arrived.clear();
         ready = new FairQueue<>();
@@ -100,13 +100,11 @@ final class ReadShare {
     }
 
     private void repay(long now) {
-        long repaid = Math.max(0, now - repaidAt) / (isInTask ? WORK_PER_READ : 1);
+        long more = Math.max(0, now - repaidAt) / (isInTask ? WORK_PER_READ : 1);
         repaidAt = now;
-        commonDebt = Math.max(0, commonDebt - repaid);
-        longDebt = Math.max(0, longDebt - repaid);
-        if (longDebt == 0) {
-            resting.clear();
-        }
+        repaid += more;
+        commonDebt = Math.max(0, commonDebt - more);
+        resting.values().removeIf(until -> until <= repaid);
     }
 
     /** Returns whether the caller has to queue a turn for the reads, behind all other tasks. */
@@ -120,7 +118,7 @@ final class ReadShare {
     }
 
     private Waiting first() {
-        return ready.first((client, bytes) -> resting.contains(client));
+        return ready.first((client, bytes) -> resting.containsKey(client));
     }
 
     /** Takes the next read of this turn. Empty ends the turn. */
@@ -152,15 +150,14 @@ final class ReadShare {
 
     synchronized void onRead(Waiting read, long began, long now) {
         long spent = now - began;
-        ready.charge(read.client(), spent);
+        ready.charge(read.client(), spent, 0);
         if (isWorkWaiting()) {
             repaidAt = now;
             commonDebt = Math.min(commonDebt + Math.min(spent, slice()), 2 * slice());
             if (spent > slice()) {
-                // Its next read must still have time to run.
+                // Alone, it rests so briefly that its next read still has time to run.
                 long most = limits.get().period(Limit.CLIENT_TIMEOUT).toNanos() / 2 / WORK_PER_READ;
-                longDebt += Math.min(spent - slice(), most);
-                resting.add(read.client());
+                resting.put(read.client(), repaid + Math.min(spent - slice(), most) * (resting.size() + 1));
             }
         }
     }

@@ -88,8 +88,9 @@ public class ServiceSteps {
      * installing a state.
      */
     public void dropWaiting() {
-        calls.dropWaiting();
         reads.drop();
+        calls.dropWaiting();
+        addCall(Runnable::run); // Later reads must not wait for a dropped task.
     }
 
     /** Gives the reads a turn, if some wait and may have one. The driver calls this after every round, which ends their rest. */

@@ -16,8 +16,9 @@ final class CallMeter {
     private final LongSupplier clock;
     private final Map<ClientId, Long> nanos = new TreeMap<>();
     private final Map<ClientId, Long> longestNanos = new TreeMap<>();
-    /** The client whose operation has run {@link #since} then. Null if there is none. */
-    private ClientId running;
+    private long timerNanos;
+    /** The operation that has run {@link #since} then. Null if there is none. */
+    private Operation running;
 
     private long since;
 
@@ -27,7 +28,7 @@ final class CallMeter {
 
     void begin(Operation next) {
         pause();
-        running = next.client();
+        running = next;
     }
 
     /** The running operation has returned. */
@@ -40,8 +41,9 @@ final class CallMeter {
         long now = clock.getAsLong();
         if (running != null && now - since > 0) {
             Long spent = now - since;
-            nanos.merge(running, spent, Long::sum);
-            longestNanos.merge(running, spent, Math::max);
+            nanos.merge(running.client(), spent, Long::sum);
+            longestNanos.merge(running.client(), spent, Math::max);
+            timerNanos += running.isTimer() ? spent : 0;
         }
         running = null;
         since = now;
@@ -49,6 +51,6 @@ final class CallMeter {
 
     Event.Spent finish() {
         pause();
-        return new Event.Spent(nanos, longestNanos);
+        return new Event.Spent(nanos, longestNanos, timerNanos);
     }
 }

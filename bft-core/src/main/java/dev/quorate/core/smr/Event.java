@@ -236,9 +236,10 @@ public sealed interface Event {
      *
      * @param nanos the time of each client's calls and timers
      * @param longestNanos the time of the longest of them
+     * @param timerNanos how much of the total was spent on timers
      */
-    record Spent(Map<ClientId, Long> nanos, Map<ClientId, Long> longestNanos) {
-        public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), Collections.emptySortedMap());
+    record Spent(Map<ClientId, Long> nanos, Map<ClientId, Long> longestNanos, long timerNanos) {
+        public static final Spent NOTHING = new Spent(Collections.emptySortedMap(), Collections.emptySortedMap(), 0);
 
         public long longestOf(ClientId client) {
             return longestNanos.getOrDefault(client, 0L);

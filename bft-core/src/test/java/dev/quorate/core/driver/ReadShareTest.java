@@ -3,6 +3,7 @@ package dev.quorate.core.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.RequestId;
@@ -123,5 +124,35 @@ class ReadShareTest {
         assertThat(share.isStale(fast, now + 300 * MILLI)).isTrue();
         assertThat(share.isStale(local, now + 9_000 * MILLI)).isFalse();
         assertThat(share.isStale(local, now + 11_000 * MILLI)).isTrue();
+    }
+
+    /** Client 0 reads for 70 ms, and three others for 1.1 s each, while batches keep the service busy. */
+    @Test
+    void aClientRestsForAtMostHalfItsTimeoutWhateverOthersRead() {
+        for (int client : new int[] {0, 1, 2, 3, 0}) {
+            add(client, 1);
+        }
+        long firstEnded = 0;
+        long rested = -1;
+        while (rested < 0) {
+            long batch = share.onTaskQueued();
+            for (Optional<ReadShare.Waiting> next = share.next(now); next.isPresent(); next = share.next(now)) {
+                boolean isShort = next.get().read.read().client().value() == 0;
+                long began = now;
+                now += (isShort ? 70 : 1_100) * MILLI;
+                share.onRead(next.get(), began, now);
+                if (isShort && firstEnded == 0) {
+                    firstEnded = now;
+                } else if (isShort) {
+                    rested = began - firstEnded;
+                }
+            }
+            share.onTaskBegun(batch, now);
+            now += 60 * MILLI;
+            share.onTaskEnded(now);
+        }
+
+        long timeout = Limits.defaults().period(Limit.CLIENT_TIMEOUT).toMillis();
+        assertThat(rested / MILLI).isLessThanOrEqualTo(timeout / 2 + 3 * 1_100);
     }
 }

@@ -60,7 +60,7 @@ class LaggingPrimaryServiceTest {
                 false,
                 List.of(),
                 Event.NO_DEADLINE,
-                new Event.Spent(spent, spent),
+                new Event.Spent(spent, spent, 0),
                 Writes.NONE);
     }
 

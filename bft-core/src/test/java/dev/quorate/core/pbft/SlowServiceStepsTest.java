@@ -30,6 +30,7 @@ class SlowServiceStepsTest {
     private final List<Batch> proposed = new ArrayList<>();
     private final int[] sent = new int[4];
     private int executed;
+    private long timerMillis;
 
     /** Returns the sizes of the batches that the last step has proposed. */
     private List<Integer> proposals() {
@@ -72,7 +73,8 @@ class SlowServiceStepsTest {
                 Event.NO_DEADLINE,
                 new Event.Spent(
                         Map.of(client, nanos),
-                        Map.of(client, Duration.ofMillis(longestMillis).toNanos())),
+                        Map.of(client, Duration.ofMillis(longestMillis).toNanos()),
+                        Duration.ofMillis(timerMillis).toNanos()),
                 Writes.NONE));
         return proposals();
     }
@@ -103,6 +105,18 @@ class SlowServiceStepsTest {
         assertThat(execute(2_000)).startsWith(9);
         assertThat(proposed.get(3).requests())
                 .allMatch(request -> request.client().value() == 1);
+    }
+
+    @Test
+    void duringABacklogOfTimersEachBatchWaitsForTheLast() {
+        send(0, 1);
+        timerMillis = 300;
+        execute(0);
+
+        assertThat(send(0, 1)).containsExactly(1);
+        assertThat(send(0, 1)).isEmpty();
+        timerMillis = 0;
+        assertThat(execute(0)).containsExactly(1);
     }
 
     private void executeAllInstantly() {

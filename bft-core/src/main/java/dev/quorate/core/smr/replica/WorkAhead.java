@@ -50,6 +50,11 @@ final class WorkAhead {
     private final NavigableMap<SequenceNumber, Position> positions = new TreeMap<>();
     private final Map<ClientId, Integer> calls = new TreeMap<>();
     private long nanos;
+    /**
+     * The time spent on timers in the last batch that ran the service. During a backlog, the next batch fires as many. Without this,
+     * batches of cheap calls would look free, as in the row {@code service-timer-backlog}.
+     */
+    private long timerNanos;
 
     WorkAhead(
             Limits limits,
@@ -81,10 +86,11 @@ final class WorkAhead {
         return calls.getOrDefault(client, 0) >= Math.min(mostCalls, allowed);
     }
 
-    /** Adds a request to the primary's next batch, unless the batch holds enough work. */
+    /** Adds a request to the primary's next batch, unless the batch holds enough work. Calls get at least as much time as timers. */
     boolean tryAdd(SequenceNumber at, Request request) {
         Position batch = positions.get(at);
-        boolean fits = batch == null || batch.nanos + times.nanos(request.client()) <= batchNanos();
+        boolean fits = batch == null
+                || batch.nanos - timerNanos + times.nanos(request.client()) <= Math.max(batchNanos(), timerNanos);
         if (fits && request.isForService()) {
             add(at, request.client())
                     .usedBefore
@@ -96,7 +102,7 @@ final class WorkAhead {
 
     private Position add(SequenceNumber at, ClientId client) {
         Position batch = positions.computeIfAbsent(at, first -> new Position());
-        long more = times.nanos(client);
+        long more = times.nanos(client) + (batch.calls.isEmpty() ? timerNanos : 0);
         batch.calls.merge(client, 1, Integer::sum);
         calls.merge(client, 1, Integer::sum);
         batch.nanos += more;
@@ -118,12 +124,14 @@ final class WorkAhead {
     void onExecuted(Event.Executed batch) {
         Position done = Objects.requireNonNullElseGet(positions.get(batch.sequenceNumber()), Position::new);
         Event.Spent spent = batch.spent();
-        spent.nanos().keySet().forEach(client -> pool.charge(client, times.weight(counted(spent, client))));
+        spent.nanos()
+                .keySet()
+                .forEach(client -> pool.charge(
+                        client, times.weight(counted(spent, client)), times.weight(longest(spent, client))));
         done.calls.forEach((client, count) -> {
             long before =
                     done.usedBefore.getOrDefault(client, times.usage(client).totalNanos());
-            times.add(
-                    client, counted(spent, client), Math.min(spent.longestOf(client), times.longestCallNanos()), count);
+            times.add(client, counted(spent, client), longest(spent, client), count);
             if (hasKeptOthersWaiting(client, times.usage(client).totalNanos() - before)) {
                 times.restrain(client, counted(spent, client), readings.wallClockMillis());
             }
@@ -131,20 +139,27 @@ final class WorkAhead {
                 times.onPause(client, readings.wallClockMillis());
             }
         });
+        if (!done.calls.isEmpty() || batch.hasFiredTimers()) {
+            timerNanos = spent.timerNanos();
+        }
         forget(positions.headMap(batch.sequenceNumber(), true));
     }
 
+    private long longest(Event.Spent spent, ClientId client) {
+        return Math.min(spent.longestOf(client), times.longestCallNanos());
+    }
+
     private long counted(Event.Spent spent, ClientId client) {
-        return spent.nanos().getOrDefault(client, 0L) - Math.max(0, spent.longestOf(client) - times.longestCallNanos());
+        return spent.nanos().getOrDefault(client, 0L) - spent.longestOf(client) + longest(spent, client);
     }
 
     /**
-     * One call cannot be helped, however long it is. A backup judges single batches, because it may lag for reasons of its own.
+     * Two calls are excused, however long they are, since honest ones coincide. A backup judges single batches, because it may lag for reasons of its own.
      *
      * @param aheadNanos what the client's calls ahead of the service have really taken
      */
     private boolean hasKeptOthersWaiting(ClientId client, long aheadNanos) {
-        return aheadNanos - times.usage(client).longestNanos() > LEADS_IN_A_RETRY * leadNanos + 2 * batchNanos()
+        return aheadNanos - 2 * times.usage(client).longestNanos() > LEADS_IN_A_RETRY * leadNanos + 2 * batchNanos()
                 && (calls.size() > 1 || pool.hasOthersThan(client));
     }
 

@@ -30,6 +30,11 @@ public final class FairQueue<S> {
         /** The virtual time at which its next request starts: the bytes that it has had, or would have had if it had waited. */
         private long start;
 
+        /** The start of its previous turn. */
+        private long previousStart;
+        /** What it has had without being delayed for it. The share that it leaves unused repays this. */
+        private long onCredit;
+
         private long finish;
         /** Breaks ties: the client that was queued first goes first. */
         private long ticket;
@@ -50,6 +55,7 @@ public final class FairQueue<S> {
             Comparator.<Client>comparingLong(client -> client.finish).thenComparingLong(client -> client.ticket));
 
     private long virtualTime;
+    private long latestStart;
     private long lastTicket;
 
     public FairQueue() {
@@ -73,9 +79,16 @@ public final class FairQueue<S> {
     public void add(ClientId id, S session, long bytes) {
         Client client = clients.computeIfAbsent(id, Client::new);
         if (client.sessions.putIfAbsent(session, bytes) == null && client.sessions.size() == 1) {
-            client.start = Math.max(client.start, virtualTime);
+            advance(client, 0);
             enqueue(client);
         }
+    }
+
+    private void advance(Client client, long bytes) {
+        long unused = Math.max(0, virtualTime - client.start - bytes);
+        client.onCredit = Math.max(0, client.onCredit - unused);
+        client.start += bytes + unused;
+        latestStart = Math.max(latestStart, client.start);
     }
 
     private void enqueue(Client client) {
@@ -121,22 +134,31 @@ public final class FairQueue<S> {
     /** Takes the {@linkplain #first first} session out of the queue, and charges its client. Being passed over saves up nothing. */
     public void take(ClientId id, S session, long bytes) {
         Client client = clients.get(id);
-        if (!queue.first().id.equals(id)) {
-            virtualTime = Math.max(virtualTime, client.start); // Clients that are passed over must not slow the clock.
-        }
-        client.start = Math.max(client.start + bytes, virtualTime);
+        // Clients that are passed over, or want less than their share, must not slow the clock: the others' debts would
+        // grow for ever.
+        virtualTime = Math.max(virtualTime, queue.first().id.equals(id) ? client.previousStart : client.start);
+        client.previousStart = client.start;
+        advance(client, bytes);
         virtualTime += bytes / queue.size();
         remove(id, session);
     }
 
-    /** Charges a client for work that it has had. That delays it only until those who wait now have had as much. */
-    public void charge(ClientId id, long bytes) {
+    /**
+     * Charges a client for work that it has had. That delays it only until those who wait now have had as much.
+     *
+     * @param mostOnCredit so much may stay unpaid, so that one long call does not hold up its client's short ones
+     */
+    public void charge(ClientId id, long bytes, long mostOnCredit) {
         Client client = clients.computeIfAbsent(id, Client::new);
         if (!client.sessions.isEmpty()) {
             queue.remove(client);
         }
-        client.start = Math.max(client.start + bytes, virtualTime);
-        virtualTime += bytes / (queue.size() + 1);
+        long deferred = Math.max(0, mostOnCredit - client.onCredit);
+        advance(client, bytes - deferred);
+        client.onCredit += deferred;
         enqueue(client);
+        // The clock follows the client that is next, as in WF2Q+ (Bennett and Zhang 1997). If none waits, nobody owes
+        // anything.
+        virtualTime = Math.max(virtualTime, queue.isEmpty() ? latestStart : queue.first().start);
     }
 }

@@ -56,7 +56,7 @@ class AdmissionQueueTest extends TestParts {
 
     private void reserveSmallCallsThatTake(int millis) {
         for (int client : new int[] {0, 1, 3}) {
-            times.add(new ClientId(client), 100 * millis * 1_000_000L, 0, 100);
+            times.add(new ClientId(client), 100L * millis * 1_000_000, 0, 100);
             LongStream.rangeClosed(1, 16).forEach(session -> reserve(client, session, 1, 100));
         }
     }

@@ -46,7 +46,7 @@ class ServiceWeightTest extends TestParts {
 
     private void use(int client, long millis) {
         times.add(new ClientId(client), millis * MILLI, millis * MILLI, 1);
-        pool.charge(new ClientId(client), times.weight(millis * MILLI));
+        pool.charge(new ClientId(client), times.weight(millis * MILLI), times.weight(millis * MILLI));
     }
 
     /** Client 0 keeps its mean low, by nine instant calls for each one of 200 ms. */

@@ -10,6 +10,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.timer.MapTimers;
 import dev.quorate.crypto.Bytes;
+import java.util.random.RandomGenerator;
 
 /** A service that costs nothing, and answers with so many zeros. */
 record BlankResults(int bytes) implements ReplicatedService {
@@ -42,20 +43,23 @@ record BlankResults(int bytes) implements ReplicatedService {
         }
     }
 
-    /** Each call of the given size sets a timer that is due at once. */
+    /** Each call of the given size sets timers that are due at once. */
     static final class WithTimers extends MapService {
         private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {});
         private final int callBytes;
+        private final int timersPerCall;
 
-        WithTimers(int callBytes) {
+        WithTimers(int callBytes, int timersPerCall) {
+            this.timersPerCall = timersPerCall;
             this.callBytes = callBytes;
         }
 
         @Override
         protected byte[] execute(Operation call, StateMap state) throws OperationRefusedException {
-            if (call.bytes().length() == callBytes) {
+            RandomGenerator random = call.random();
+            for (int set = 0; call.bytes().length() == callBytes && set < timersPerCall; set++) {
                 byte[] key = new byte[Long.BYTES];
-                call.random().nextBytes(key);
+                random.nextBytes(key);
                 timers.set(call, state, Bytes.wrap(key), call.time());
             }
             return new byte[0];

@@ -67,11 +67,19 @@ final class SlowWorkCases {
                         "service-timers",
                         new Trial.AtSites(
                                 busy(2, 512),
-                                () -> new BlankResults.WithTimers(CALL_BYTES),
+                                () -> new BlankResults.WithTimers(CALL_BYTES, 1),
                                 SlowWorkCases::withSlowTimers),
                         NO_FAILURE,
                         ALL_SERVED,
                         WAIT.atMost(2_500)),
+                scripted(
+                        "service-timer-backlog",
+                        new Trial.AtSites(
+                                busy(50, 1),
+                                () -> new BlankResults.WithTimers(CALL_BYTES + 2, 100),
+                                SlowWorkCases::withBacklogOfTimers),
+                        ALL_SERVED,
+                        Figure.RATE.atLeast(30)),
                 signers("signers-failover", busy(3, 1), SlowWorkCases::failOver, GAP.atMost(3_000)),
                 signers(
                         "signers-receipts",
@@ -161,6 +169,17 @@ final class SlowWorkCases {
     private static void withSlowTimers(SiteRun run) {
         run.testbed().world().workTimes().setCalls(call -> call.isTimer() ? 20 * MILLI : 0);
         besideNeighbour(run, 30, 60);
+    }
+
+    /** One client sets a minute's worth of timers, and leaves. The calls of the others are free, and come one by one. */
+    private static void withBacklogOfTimers(SiteRun run) {
+        run.testbed().world().workTimes().setCalls(call -> call.isTimer() ? 20 * MILLI : 0);
+        List<Caller> callers = run.testbed().callers();
+        for (int i = 0; i < callers.size(); i++) {
+            callers.get(i).setPauseNanos((200 + 10L * i) * MILLI);
+        }
+        run.testbed().faultyClient().sendAtOnce(30, CALL_BYTES + 2);
+        besideNeighbour(run, 10, 30);
     }
 
     private static void failOver(SiteRun run) {
