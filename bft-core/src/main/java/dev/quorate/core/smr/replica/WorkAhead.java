@@ -72,9 +72,12 @@ final class WorkAhead {
         this.mostCalls = (pipeline.deepest() + 1L) * limits.get(Limit.MAX_BATCH_REQUESTS);
     }
 
-    /** Whether the primary may propose another batch. Two fit: the next must be ordered before the service has finished this one. */
+    /**
+     * Whether the primary may propose another batch. Two fit: the next must be ordered before the service has finished this one. However
+     * cheap they seem, no more fit than a full pipeline and one in the service, because each may fire timers.
+     */
     boolean hasRoom() {
-        return nanos < 2 * batchNanos();
+        return nanos < 2 * batchNanos() && positions.size() <= pipeline.deepest();
     }
 
     private long batchNanos() {

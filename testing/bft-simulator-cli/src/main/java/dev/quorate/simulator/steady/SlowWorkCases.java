@@ -78,8 +78,8 @@ final class SlowWorkCases {
                                 busy(50, 1),
                                 () -> new BlankResults.WithTimers(CALL_BYTES + 2, 100),
                                 SlowWorkCases::withBacklogOfTimers),
-                        ALL_SERVED,
-                        Figure.RATE.atLeast(30)),
+                        NO_FAILURE,
+                        Figure.RATE.atLeast(45)),
                 signers("signers-failover", busy(3, 1), SlowWorkCases::failOver, GAP.atMost(3_000)),
                 signers(
                         "signers-receipts",

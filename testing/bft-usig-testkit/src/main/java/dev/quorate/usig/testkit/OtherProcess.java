@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -56,7 +57,7 @@ final class OtherProcess implements AutoCloseable {
         reader.start();
     }
 
-    private static TreeMap<String, String> properties() {
+    private static Map<String, String> properties() {
         TreeMap<String, String> properties = new TreeMap<>();
         for (String name : System.getProperties().stringPropertyNames()) {
             properties.compute(name, (key, old) -> System.getProperty(key));
