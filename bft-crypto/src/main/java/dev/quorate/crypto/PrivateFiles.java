@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type may be hidden.
 public final class PrivateFiles {
     private static final Integer ROOT = 0;
+    private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
+    private static final int STICKY = 0b1_000_000_000;
 
     private PrivateFiles() {}
 
@@ -136,28 +138,31 @@ public final class PrivateFiles {
     /** Returns the file to which a symbolic link leads. Throws if another user could direct a write through that link. */
     static Path targetOf(Path link) throws IOException {
         var unused = exists(link); // Throws if links form a loop.
-        return hasPermissions(link) ? follow(link.toAbsolutePath(), ownUid(), link) : link.toRealPath();
+        return hasPermissions(link) ? follow(link.toAbsolutePath(), true, ownUid(), link) : link.toRealPath();
     }
 
-    private static Path follow(Path path, Object self, Path link) throws IOException {
+    private static Path follow(Path path, boolean isLast, Object self, Path link) throws IOException {
         if (path.getParent() == null) {
             return path;
         }
-        Path step =
-                follow(path.getParent(), self, link).resolve(path.getFileName()).normalize();
-        if (Files.notExists(step, NOFOLLOW_LINKS)) {
-            return step;
+        Path step = follow(path.getParent(), false, self, link)
+                .resolve(path.getFileName())
+                .normalize();
+        if (isLast && !Files.isSymbolicLink(step)) {
+            return step; // Renaming a file to this name follows no link.
         }
-        Map<String, Object> own = Files.readAttributes(step, "unix:uid,isDirectory,isSymbolicLink", NOFOLLOW_LINKS);
+        Map<String, Object> own = Files.readAttributes(step, "unix:uid,mode,isSymbolicLink", NOFOLLOW_LINKS);
         boolean isLink = own.get("isSymbolicLink").equals(true);
-        // A directory's owner could swap its entries for links after this check.
-        boolean canRedirect =
-                isLink || (self.equals(ROOT) && own.get("isDirectory").equals(true));
-        if (canRedirect && !own.get("uid").equals(ROOT) && !own.get("uid").equals(self)) {
-            throw new IOException(link + " is a symbolic link, and is not followed because " + step
-                    + " belongs to another user. Run this as that user, or replace the link with a copy of its target");
+        boolean isForeign = !own.get("uid").equals(ROOT) && !own.get("uid").equals(self);
+        // Whoever may change a directory could rename root's links in it, or swap its entries after this check.
+        int mode = (int) own.get("mode");
+        boolean isOpen = (mode & WRITABLE_BY_OTHERS) != 0 && (mode & STICKY) == 0;
+        if (isLink ? isForeign : self.equals(ROOT) && (isForeign || isOpen)) {
+            throw new IOException(
+                    link + " is a symbolic link, and is not followed because " + step
+                            + " belongs to another user, or others may write to it. Run this as that user, or replace the link with a copy of its target");
         }
-        return isLink ? follow(step.resolveSibling(Files.readSymbolicLink(step)), self, link) : step;
+        return isLink ? follow(step.resolveSibling(Files.readSymbolicLink(step)), isLast, self, link) : step;
     }
 
     /** The module java.base tells only the user's name, which a container may lack. */

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.IntStream;
@@ -101,6 +102,34 @@ class DurableWriteTest {
 
         assertThat(link).isSymbolicLink().hasContent("old");
         assertThat(Files.getAttribute(target, "unix:uid")).isEqualTo(0);
+    }
+
+    /** Whoever may write there can give root's link the name of another file, such as one that holds a halt's reason. */
+    @ParameterizedTest
+    @CsvSource({"own, 775", "own, 757", "shared, 775"})
+    void rootFollowsNoLinkThroughADirectoryThatOthersMayChange(String open, String mode) throws IOException {
+        assumeTrue(Files.getAttribute(dir, "unix:uid").equals(0), "the rule is only for root");
+        Path target =
+                Files.writeString(Files.createDirectory(dir.resolve("shared")).resolve("file"), "old");
+        Path link = Files.createSymbolicLink(
+                Files.createDirectory(dir.resolve("own")).resolve("link"), target);
+        Files.setAttribute(dir.resolve(open), "unix:mode", Integer.parseInt(mode, 8));
+
+        assertThatThrownBy(() -> DurableWrite.FOLDER_FILE.replace(link, "new"))
+                .hasMessageContaining(dir.resolve(open) + " belongs to another user, or others may write to it");
+        assertThat(target).hasContent("old");
+
+        Files.setAttribute(dir.resolve(open), "unix:mode", Integer.parseInt("1" + mode, 8));
+        DurableWrite.FOLDER_FILE.replace(link, "new");
+        assertThat(target).hasContent("new");
+    }
+
+    /** In a sticky directory, anybody could supply the missing one as a link before the write. */
+    @Test
+    void aLinkIntoAMissingDirectoryHasNoTarget() throws IOException {
+        Path link = Files.createSymbolicLink(dir.resolve("link"), Path.of("missing/file"));
+
+        assertThatThrownBy(() -> PrivateFiles.targetOf(link)).isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
