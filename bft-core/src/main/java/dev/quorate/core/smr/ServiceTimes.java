@@ -144,6 +144,11 @@ public final class ServiceTimes {
         return weight(Math.min(nanos(client), all.perCall()));
     }
 
+    /** What may stay unpaid of a call, in bytes: its excess over the cluster's mean. More would serve equal clients in bursts. */
+    public long weightOnCredit(long callNanos) {
+        return weight(Math.max(0, callNanos - all.perCall()));
+    }
+
     /** Converts the service's time to bytes, at the {@linkplain Throughput#floorPerTick floor} rate. */
     public long weight(long nanos) {
         return (long) (nanos * bytesPerNano);

@@ -130,7 +130,7 @@ final class WorkAhead {
         spent.nanos()
                 .keySet()
                 .forEach(client -> pool.charge(
-                        client, times.weight(counted(spent, client)), times.weight(longest(spent, client))));
+                        client, times.weight(counted(spent, client)), times.weightOnCredit(longest(spent, client))));
         done.calls.forEach((client, count) -> {
             long before =
                     done.usedBefore.getOrDefault(client, times.usage(client).totalNanos());
