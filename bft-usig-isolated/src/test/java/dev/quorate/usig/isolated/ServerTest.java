@@ -232,7 +232,7 @@ class ServerTest {
     void twoProcessesForOneUsigAreRefused() throws Exception {
         UsigProcess process = UsigProcess.serve(context.directory());
         assertThat(run("serve", context.directory().toString())).contains("another process has the USIG in");
-        assertThat(run("renew", context.directory().toString(), "--epoch", "1"))
+        assertThat(run("renew", context.directory().toString(), "--generation", "1"))
                 .contains("another process has the USIG in");
         assertThat(process.isAlive()).isTrue();
         assertThat(process.terminate()).isZero();
@@ -279,12 +279,14 @@ class ServerTest {
         assertThat(run("serve", "--help")).contains("--socket", "--group").doesNotContain("--until");
         assertThat(run("init", context.directory().toString())).contains("there is a USIG in");
         assertThat(run("serve", folder.resolve("none").toString())).contains("initialise the USIG first");
-        assertThat(run("renew", context.directory().toString(), "--epoch", "0")).contains("has to be higher");
-        assertThat(run("renew", context.directory().toString(), "--epoch", "2")).matches("08[0-9a-f]+\\s");
+        assertThat(run("renew", context.directory().toString(), "--generation", "0"))
+                .contains("has to be higher");
+        assertThat(run("renew", context.directory().toString(), "--generation", "2"))
+                .matches("08[0-9a-f]+\\s");
         Files.write(context.directory().resolve("usig.state"), new byte[10]);
         assertThat(run("serve", context.directory().toString()))
                 .contains("has 10 bytes, which is not the expected size");
-        assertThat(run("renew", context.directory().toString(), "--epoch", "3"))
+        assertThat(run("renew", context.directory().toString(), "--generation", "3"))
                 .contains("an administrator has to name this identity");
     }
 
