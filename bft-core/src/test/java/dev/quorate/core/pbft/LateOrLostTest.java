@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
@@ -11,6 +13,7 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
@@ -57,6 +60,19 @@ class LateOrLostTest {
 
     private Step reserve() {
         return reserve(new Reservation(request.message().id(), 1 << 20).encode());
+    }
+
+    @Test
+    void aSessionForWhichThePoolHasNoRoomGetsNoTurn() {
+        Bytes wish = new Reservation(new RequestId(new ClientId(0), 100, 1), 20_000).encode();
+        int sessions = Limits.defaults().get(Limit.SESSIONS_PER_CLIENT);
+        for (int session = 1; session <= sessions; session++) {
+            backup.on(backup.request(0, session, 1, "waits")).whatever();
+        }
+        assertThat(reserve(wish).sent(Reply.class)).isEmpty();
+
+        backup.commits(1, Steps.batch(backup.request(0, 1, 1, "waits"))).whatever();
+        assertThat(reserve(wish).sent(Reply.class)).hasSize(1);
     }
 
     @Test
