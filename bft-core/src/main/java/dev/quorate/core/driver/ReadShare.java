@@ -59,7 +59,7 @@ final class ReadShare {
     /** The value of {@link #repaid} at which each resting client may read again. */
     private final Map<ClientId, Long> resting = new TreeMap<>();
 
-    private FairQueue<Waiting> ready = new FairQueue<>();
+    private final FairQueue<Waiting> ready = new FairQueue<>();
     private long tasksQueued;
     private long tasksBegun;
     private boolean isInTask;
@@ -79,7 +79,7 @@ final class ReadShare {
     /** The tasks that have not begun are about to be dropped, and a turn may be among them. */
     synchronized void drop() {
         arrived.clear();
-        ready = new FairQueue<>();
+        ready.clear();
         hasTurn = false;
     }
 
@@ -153,6 +153,7 @@ final class ReadShare {
         ready.charge(read.client(), spent, 0);
         if (isWorkWaiting()) {
             repaidAt = now;
+            repaid += Math.min(spent, slice()) / WORK_PER_READ; // Short reads must not prolong the rest of others.
             commonDebt = Math.min(commonDebt + Math.min(spent, slice()), 2 * slice());
             if (spent > slice()) {
                 // Alone, it rests so briefly that its next read still has time to run.

@@ -155,4 +155,28 @@ class ReadShareTest {
         long timeout = Limits.defaults().period(Limit.CLIENT_TIMEOUT).toMillis();
         assertThat(rested / MILLI).isLessThanOrEqualTo(timeout / 2 + 3 * 1_100);
     }
+
+    /** Client 0 reads for 600 ms once. Client 1 then reads for 50 ms at a time, and a batch of 1 ms arrives during each read. */
+    @Test
+    void aRestEndsWhileAnotherClientKeepsReading() {
+        add(0, 2);
+        long batch = share.onTaskQueued();
+        assertThat(turn(client -> 600)).containsExactly(0);
+        run(batch, 1);
+        long since = now;
+        add(1, 1);
+        ReadShare.Waiting read = share.next(now).orElseThrow();
+        while (read.read.read().client().value() == 1) {
+            add(1, 1);
+            long began = now;
+            now += 50 * MILLI;
+            batch = share.onTaskQueued();
+            share.onRead(read, began, now);
+            run(batch, 1);
+            read = share.next(now).orElseThrow();
+        }
+
+        long timeout = Limits.defaults().period(Limit.CLIENT_TIMEOUT).toMillis();
+        assertThat((now - since) / MILLI).isLessThanOrEqualTo(timeout / 2);
+    }
 }

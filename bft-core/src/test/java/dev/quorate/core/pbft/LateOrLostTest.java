@@ -13,7 +13,6 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.NewView;
 import dev.quorate.core.message.PrePrepare;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
@@ -69,10 +68,10 @@ class LateOrLostTest {
         for (int session = 1; session <= sessions; session++) {
             backup.on(backup.request(0, session, 1, "waits")).whatever();
         }
-        assertThat(reserve(wish).sent(Reply.class)).isEmpty();
+        assertThat(reserve(wish).of(Effect.SendToClient.class)).isEmpty();
 
         backup.commits(1, Steps.batch(backup.request(0, 1, 1, "waits"))).whatever();
-        assertThat(reserve(wish).sent(Reply.class)).hasSize(1);
+        assertThat(reserve(wish).of(Effect.SendToClient.class)).hasSize(1);
     }
 
     @Test

@@ -107,6 +107,12 @@ public final class FairQueue<S> {
         }
     }
 
+    /** Forgets all sessions, and all debts. */
+    public void clear() {
+        clients.clear();
+        queue.clear();
+    }
+
     /** How many clients wait. */
     int clients() {
         return queue.size();
@@ -153,7 +159,8 @@ public final class FairQueue<S> {
         if (!client.sessions.isEmpty()) {
             queue.remove(client);
         }
-        long deferred = Math.max(0, mostOnCredit - client.onCredit);
+        boolean isIdle = queue.isEmpty() && client.sessions.isEmpty();
+        long deferred = isIdle ? 0 : Math.max(0, mostOnCredit - client.onCredit);
         advance(client, bytes - deferred);
         client.onCredit += deferred;
         enqueue(client);

@@ -79,6 +79,7 @@ final class SlowWorkCases {
                                 () -> new BlankResults.WithTimers(CALL_BYTES + 2, 100),
                                 SlowWorkCases::withBacklogOfTimers),
                         NO_FAILURE,
+                        ALL_SERVED,
                         Figure.RATE.atLeast(45)),
                 signers("signers-failover", busy(3, 1), SlowWorkCases::failOver, GAP.atMost(3_000)),
                 signers(
