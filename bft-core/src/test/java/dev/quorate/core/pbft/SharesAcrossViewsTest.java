@@ -10,7 +10,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.request.RequestPool;
-import dev.quorate.core.wire.Verified;
 import org.junit.jupiter.api.Test;
 
 class SharesAcrossViewsTest {
@@ -76,12 +75,10 @@ class SharesAcrossViewsTest {
     @Test
     void anEvictedSessionGetsATurnWhileThePoolIsFull() {
         int sessions = Limits.defaults().get(Limit.SESSIONS_PER_CLIENT);
-        @SuppressWarnings("unchecked")
-        Verified<Request>[] first = new Verified[sessions + 1];
-        for (int i = 0; i <= sessions; i++) {
-            first[i] = backup.request(0, i + 1, 1, "opens");
+        for (int session = 1; session <= sessions + 1; session++) {
+            backup.commits(session, Steps.batch(backup.request(0, session, 1, "opens")))
+                    .whatever();
         }
-        backup.commits(1, Steps.batch(first)).whatever();
         Request question = new Request(
                 new RequestId(LIGHT, 1, RequestId.QUESTION),
                 new Reservation(new RequestId(LIGHT, 1, 2), 20_000).encode());
