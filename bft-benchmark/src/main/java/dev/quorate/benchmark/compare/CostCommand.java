@@ -134,7 +134,7 @@ public final class CostCommand implements Callable<Integer> {
         String fileSystem = CompareCommand.fileSystemOfStores();
         Progress progress = new Progress(spec);
         Map<Load, Lockstep.Rounds> results;
-        try (Workspace workspace = new Workspace()) {
+        try (Workspace workspace = new Workspace("compare-cost-")) {
             results = measure(workspace, loads, progress);
         } finally {
             progress.end();

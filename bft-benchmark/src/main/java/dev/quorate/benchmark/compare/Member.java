@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -22,9 +24,15 @@ public record Member(long pid, Path trace) {
     /** Linux keeps only 15 characters of a thread's name. */
     private static final Pattern COMPILERS = Pattern.compile("CompilerThre");
 
+    /** Counted from the end of the process's name in /proc/PID/stat. */
+    private static final int UTIME_FIELD = 12;
+
+    private static final long NANOS_PER_TICK = 10_000_000;
+    private static final int MAX_ATTEMPTS = 100;
+
     /** What a process has used since its start. */
     public record Usage(Map<Path, Long> nanosByThread, long syncs) {
-        long nanosSince(Usage earlier) {
+        public long nanosSince(Usage earlier) {
             return nanosByThread.entrySet().stream()
                     .mapToLong(thread -> thread.getValue() - earlier.nanosByThread.getOrDefault(thread.getKey(), 0L))
                     .sum();
@@ -50,17 +58,66 @@ public record Member(long pid, Path trace) {
                 .mapToLong(member -> after.get(member).nanosSince(before.get(member)));
     }
 
-    /** What it has caused to be written to disks since its start. */
+    /** Leaves out Java's compilers, whose work ends in a process that runs for long. */
+    public Usage usage() throws IOException {
+        return new Usage(nanosByThread(pid, COMPILERS), SyncTracer.count(trace));
+    }
+
+    /** Includes its child processes, also those that have ended. Exact to a clock tick for each running process. */
+    public Usage usageWithChildren() throws IOException {
+        long ticks = sumWithChildren(
+                "stat",
+                stat -> Stream.of(stat.substring(stat.lastIndexOf(") ")).split(" ", -1))
+                        .skip(UTIME_FIELD)
+                        .limit(4) // utime, stime, cutime and cstime
+                        .mapToLong(Long::parseLong)
+                        .sum());
+        return new Usage(Map.of(Path.of("/proc/" + pid), ticks * NANOS_PER_TICK), 0);
+    }
+
+    /** What it and its child processes have caused to be written to disks since its start. */
     public long bytesWritten() throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + pid + "/io")).stream()
-                .filter(line -> line.startsWith("write_bytes: "))
-                .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(' ') + 1)))
+        return sumWithChildren("io", text -> valueOf("write_bytes:", text));
+    }
+
+    /** The proportional set size of it and its child processes, in which the memory that they share counts once. */
+    public long residentBytes() throws IOException {
+        return sumWithChildren("smaps_rollup", text -> valueOf("Pss:", text) << 10);
+    }
+
+    private static long valueOf(String label, String text) {
+        return text.lines()
+                .filter(line -> line.startsWith(label))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
     }
 
-    /** Leaves out Java's compilers, whose work ends in a process that runs for long. */
-    Usage usage() throws IOException {
-        return new Usage(nanosByThread(pid, COMPILERS), SyncTracer.count(trace));
+    /** Linux adds the counters of a child that has ended to its parent's. If that happens meanwhile, this begins again. */
+    private long sumWithChildren(String file, ToLongFunction<String> figure) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            List<Long> family = family();
+            try {
+                long sum = 0;
+                for (long process : family) {
+                    sum += figure.applyAsLong(Files.readString(Path.of("/proc/" + process, file)));
+                }
+                if (family.equals(family())) {
+                    return sum;
+                }
+            } catch (IOException e) {
+                if (attempt >= MAX_ATTEMPTS) {
+                    throw CliException.failure(
+                            "cannot read the counters of a server (" + e + "). In a container, do not run this as root",
+                            e);
+                }
+                LockSupport.parkNanos(NANOS_PER_TICK);
+            }
+        }
+    }
+
+    private List<Long> family() {
+        Stream<ProcessHandle> children = ProcessHandle.of(pid).stream().flatMap(ProcessHandle::children);
+        return Stream.concat(Stream.of(pid), children.map(ProcessHandle::pid)).toList();
     }
 
     /** The CPU time of any process, without Java's compilers and the threads whose names contain the pattern. */

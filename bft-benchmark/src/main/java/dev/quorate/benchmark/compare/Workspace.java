@@ -2,6 +2,7 @@ package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Scratch;
 import dev.quorate.operator.cli.Seconds;
+import dev.quorate.sample.kv.cli.local.Children;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Temporary files and child processes, which are all gone after {@link #close}, Ctrl-C or SIGTERM. */
-final class Workspace implements AutoCloseable {
+public final class Workspace implements AutoCloseable {
     /** A first build may download its libraries. */
     private static final Duration RUN_TIMEOUT = Duration.ofMinutes(30);
 
@@ -24,14 +25,15 @@ final class Workspace implements AutoCloseable {
 
     private final Scratch scratch;
     private final List<Process> children = new ArrayList<>();
+    private final List<Process> servers = new ArrayList<>();
     private boolean isClosed;
 
-    Workspace() throws IOException {
-        scratch = Scratch.temporary("compare-cost-");
+    public Workspace(String prefix) throws IOException {
+        scratch = Scratch.temporary(prefix);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "close-workspace"));
     }
 
-    synchronized Path newFolder() throws IOException {
+    public synchronized Path newFolder() throws IOException {
         return Files.createTempDirectory(scratch.path().toAbsolutePath(), "");
     }
 
@@ -45,8 +47,15 @@ final class Workspace implements AutoCloseable {
         return child;
     }
 
+    /** Starts a process that must clean up after itself. It gets the signal before it is killed, and also if this process is. */
+    public synchronized Process startServer(ProcessBuilder command, String signal) throws IOException {
+        Process server = start(Children.signalledAtEnd(command, signal));
+        servers.add(server);
+        return server;
+    }
+
     /** Runs a command to its end. If it fails, throws with Maven's first error, or else the last line of output. */
-    void run(Path directory, String... command) throws IOException, InterruptedException {
+    public void run(Path directory, String... command) throws IOException, InterruptedException {
         Path log = newFolder().resolve("output");
         Process child =
                 start(new ProcessBuilder(command).directory(directory.toFile()).redirectOutput(log.toFile()));
@@ -65,8 +74,18 @@ final class Workspace implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
+        servers.forEach(server -> stop(server, deadline));
         children.stream().filter(Process::isAlive).forEach(child -> kill(child.toHandle(), deadline));
         scratch.closeIfPossible();
+    }
+
+    private static void stop(Process server, long deadline) {
+        try {
+            server.getOutputStream().close();
+            awaitEnd(server.toHandle(), deadline);
+        } catch (IOException e) {
+            // It is killed instead.
+        }
     }
 
     /** Kills children before their parent, because orphans could no longer be found. */
@@ -75,6 +94,10 @@ final class Workspace implements AutoCloseable {
             process.children().forEach(child -> kill(child, deadline));
         } while (process.children().findAny().isPresent() && System.nanoTime() - deadline < 0);
         process.destroyForcibly();
+        awaitEnd(process, deadline);
+    }
+
+    private static void awaitEnd(ProcessHandle process, long deadline) {
         while (process.isAlive() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL.toNanos());
         }

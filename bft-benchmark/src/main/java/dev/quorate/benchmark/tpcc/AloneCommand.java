@@ -77,7 +77,8 @@ final class AloneCommand implements Callable<Integer> {
             Total purging = sum(run(terminal, replica, transactions / 4));
 
             progress.say("checking the consistency conditions");
-            Consistency.require(replica, scale.initialOrders() + terminal.placedOrders());
+            Consistency.require(
+                    "the replica", new Tables.Replicated(replica), scale.initialOrders() + terminal.placedOrders());
             progress.end();
             print(service, usual, checkpoints, purging);
         } finally {

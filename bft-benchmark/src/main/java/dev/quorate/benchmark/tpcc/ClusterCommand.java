@@ -2,6 +2,7 @@ package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.benchmark.compare.CompareCommand;
 import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -14,12 +15,13 @@ import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,11 +33,12 @@ import picocli.CommandLine.Spec;
         name = "cluster",
         sortOptions = false,
         description = {
-            "Measure the rate, the tail latency and the disk writes of real replicas, with idempotency keys and the journal. Takes about five minutes.",
-            "Starts the smallest cluster that tolerates a fault on 127.0.0.1, with synced stores in TMPDIR. Needs Linux."
+            "Compare the rate, the latency and the costs of real replicas with PostgreSQL's, with idempotency keys and a journal. Takes about 15 minutes.",
+            "Starts the smallest cluster that tolerates a fault, and PostgreSQL with a synchronous standby, on 127.0.0.1, with synced stores in TMPDIR. Needs Linux."
         })
 final class ClusterCommand implements Callable<Integer> {
-    private static final String ROW = "%-10s %14s %8s %8s %9s %8s %11s";
+    /** A fixed rate finds most of its code compiled. */
+    private static final int LATER_WARMUP_DIVISOR = 6;
 
     @Spec
     private CommandSpec spec;
@@ -68,51 +71,86 @@ final class ClusterCommand implements Callable<Integer> {
     private List<Integer> rates;
 
     @Option(
+            names = "--transactions",
+            paramLabel = "N",
+            defaultValue = "20000",
+            description = "How many to measure at each fixed rate (default: ${DEFAULT-VALUE}).")
+    private int transactions;
+
+    @Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "30",
             converter = Seconds.class,
-            description = "The length of each measurement (default: ${DEFAULT-VALUE}).")
+            description = "How long to measure the highest rate (default: ${DEFAULT-VALUE}).")
     private Duration length;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "The turns into which each measurement is divided (default: ${DEFAULT-VALUE}).")
+    private int rounds;
 
     @Option(
             names = "--warmup",
             paramLabel = "S",
             defaultValue = "90",
             converter = Seconds.class,
-            description = "How long to warm up (default: ${DEFAULT-VALUE}).")
+            description = "How long to warm each system up (default: ${DEFAULT-VALUE}).")
     private Duration warmup;
 
     @Option(
             names = "--heap",
             paramLabel = "MIB",
             defaultValue = "1024",
-            description = "The maximum heap per replica (default: ${DEFAULT-VALUE}).")
+            description =
+                    "The maximum heap of a replica, and the shared buffers of a PostgreSQL server (default: ${DEFAULT-VALUE}).")
     private int heapMib;
 
-    private interface Phase {
-        Histogram run() throws InterruptedException;
-    }
+    @Option(
+            names = "--postgres",
+            paramLabel = "DIR",
+            description = "Where initdb and postgres are (default: the newest /usr/lib/postgresql/*/bin).")
+    private Optional<Path> postgresPrograms;
+
+    @Option(names = "--no-postgres", description = "Measure only the replicas.")
+    private boolean isAlone;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        String fileSystem = CompareCommand.fileSystemOfStores();
+        Optional<Path> programs = isAlone ? Optional.empty() : Optional.of(findPostgres());
+        String setting = String.format(
+                Locale.ROOT,
+                "%s, %d terminals. Cores: %d. Stores on %s.%nQuorate: %s, %d replicas.",
+                scale,
+                terminalCount,
+                Runtime.getRuntime().availableProcessors(),
+                CompareCommand.fileSystemOfStores(),
+                protocol,
+                ProtocolName.smallestCluster(protocol));
         Progress progress = new Progress(spec);
-        try (LocalCluster cluster = LocalCluster.create("tpcc-", plan())) {
+        try (Workspace workspace = new Workspace("tpcc-");
+                LocalCluster cluster = LocalCluster.create("tpcc-", plan())) {
             progress.say("starting the replicas");
             cluster.setProgram(TpccReplica.class.getName(), List.of());
             cluster.start();
-            try (BftClient client = cluster.folder().files().connect(0);
-                    Terminals terminals = new Terminals(client, scale, terminalCount)) {
+            try (BftClient client = cluster.folder().files().connect(0)) {
                 cluster.awaitReady(client);
-                new Population(ObjectClient.of(OrderEntry.class, client), scale).load(progress::say);
-                List<String> rows = measureAll(cluster, terminals, progress);
-                progress.say("checking the consistency conditions");
-                Consistency.require(client, scale.initialOrders() + terminals.placedOrders());
-                cluster.requireAlive();
+                List<Database> databases = new ArrayList<>(List.of(new Replicas(cluster, client)));
+                if (programs.isPresent()) {
+                    Postgres postgres = new Postgres(workspace, programs.get());
+                    postgres.start(heapMib);
+                    postgres.load(scale, text -> progress.say("PostgreSQL: " + text));
+                    databases.add(postgres);
+                    setting += " PostgreSQL " + postgres.version() + ": a primary and a synchronous standby.";
+                }
+                new Population(ObjectClient.of(OrderEntry.class, client), scale)
+                        .load(text -> progress.say("Quorate: " + text));
+                List<String> table = compare(databases, progress);
                 progress.end();
-                print(rows, fileSystem);
+                print(setting, table);
             }
         } finally {
             progress.end();
@@ -120,10 +158,21 @@ final class ClusterCommand implements Callable<Integer> {
         return 0;
     }
 
+    private Path findPostgres() {
+        return postgresPrograms
+                .or(Postgres::installed)
+                .filter(Postgres::isIn)
+                .orElseThrow(
+                        () -> CliException.mistake("found no initdb and postgres: install Debian's package postgresql,"
+                                + " name their directory with --postgres, or add --no-postgres"));
+    }
+
     private void checkOptions() {
         scale.check();
         CliException.requireRange("--terminals", terminalCount, 1, 1024);
         CliException.requireRange("--heap", heapMib, 256, 65_536);
+        CliException.requireRange("--rounds", rounds, 1, 100);
+        CliException.requireRange("--transactions", transactions, rounds, 100_000_000);
         rates.forEach(rate -> CliException.requireRange("--rate", rate, 1, 100_000));
         if (length.isZero()) {
             throw CliException.mistake("--seconds must be greater than 0");
@@ -142,69 +191,32 @@ final class ClusterCommand implements Callable<Integer> {
                 .with(Limit.KEYED_CALL_MIB, Limit.KEYED_CALL_MIB.max()));
     }
 
-    private List<String> measureAll(LocalCluster cluster, Terminals terminals, Progress progress)
-            throws IOException, InterruptedException {
-        progress.say("warming up");
-        terminals.runFlatOut(warmup);
-        progress.say("measuring the highest rate");
-        List<String> rows = new ArrayList<>(List.of(measure("flat out", cluster, () -> terminals.runFlatOut(length))));
-        for (int rate : rates) {
-            progress.say("measuring at " + rate + " a second");
-            rows.add(measure(rate + "/s", cluster, () -> terminals.runAt(rate, length)));
+    private List<String> compare(List<Database> databases, Progress progress) throws IOException, InterruptedException {
+        try (Comparison comparison = new Comparison(databases, scale, terminalCount, rounds, progress)) {
+            List<String> table = new ArrayList<>(comparison.measure(
+                    "flat out",
+                    terminals -> terminals.runFlatOut(warmup),
+                    terminals -> terminals.runFlatOut(length.dividedBy(rounds))));
+            for (int rate : rates) {
+                table.addAll(comparison.measure(
+                        rate + "/s",
+                        terminals -> terminals.runAt(rate, rate * warmup.toSeconds() / LATER_WARMUP_DIVISOR),
+                        terminals -> terminals.runAt(rate, (transactions + rounds - 1) / rounds)));
+            }
+            comparison.requireConsistency();
+            return table;
         }
-        return rows;
     }
 
-    private static String measure(String load, LocalCluster cluster, Phase phase)
-            throws IOException, InterruptedException {
-        cluster.requireAlive();
-        List<Member> members =
-                cluster.all().stream().map(replica -> Member.of(replica.pid())).toList();
-        List<Member.Usage> before = Member.usageOf(members);
-        long writtenBefore = written(members);
-        long began = System.nanoTime();
-        Histogram latencies = phase.run();
-        double seconds = (System.nanoTime() - began) / 1e9;
-        double shares = (double) latencies.getTotalCount() * members.size();
-        return String.format(
-                ROW,
-                load,
-                whole(latencies.getTotalCount() / seconds),
-                whole(latencies.getValueAtPercentile(50) / 1e6),
-                whole(latencies.getValueAtPercentile(99) / 1e6),
-                whole(latencies.getValueAtPercentile(99.9) / 1e6),
-                whole(Member.nanosBetween(before, Member.usageOf(members)).sum() / 1e3 / shares),
-                whole((written(members) - writtenBefore) / 1e3 / shares));
-    }
-
-    private static long written(List<Member> members) throws IOException {
-        long bytes = 0;
-        for (Member member : members) {
-            bytes += member.bytesWritten();
-        }
-        return bytes;
-    }
-
-    private static String whole(double value) {
-        return String.format(Locale.ROOT, "%.0f", value);
-    }
-
-    private void print(List<String> rows, String fileSystem) {
+    private void print(String setting, List<String> table) {
         PrintWriter out = spec.commandLine().getOut();
-        out.printf(
-                Locale.ROOT,
-                "%s, %d replicas, %s, %d terminals. Cores: %d. Stores on %s.%n%n",
-                protocol,
-                ProtocolName.smallestCluster(protocol),
-                scale,
-                terminalCount,
-                Runtime.getRuntime().availableProcessors(),
-                fileSystem);
-        out.println(
-                String.format(ROW, "load", "transactions/s", "p50 ms", "p99 ms", "p99.9 ms", "CPU us", "KB written"));
-        rows.forEach(out::println);
+        out.printf("%s%n%n%s%n", setting, Tally.HEADING);
+        table.forEach(out::println);
         out.println();
-        out.println("CPU time and disk writes are those of one replica for one transaction, without Java's compilers.");
+        out.println(
+                "CPU time, without Java's compilers, and memory are those of the busiest server; 'all CPU' is of all servers.");
+        out.println(
+                "Disk writes are the machine's, divided by the servers. They and CPU time are for one transaction.");
         out.println(TpccCommand.VERDICT);
     }
 }

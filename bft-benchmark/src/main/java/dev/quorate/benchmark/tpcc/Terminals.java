@@ -1,54 +1,27 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.core.BftClient;
-import dev.quorate.core.CallKey;
-import dev.quorate.core.receipt.Receipt;
-import dev.quorate.core.runtime.ClientView;
-import dev.quorate.objects.ObjectClient;
 import dev.quorate.operator.cli.CliException;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Terminals on threads of their own that share one client. Each write has an idempotency key. Any failed call ends the run. */
+/** Terminals on threads of their own. Any failed call ends the run. */
 final class Terminals implements AutoCloseable {
     private final List<Terminal> terminals;
     private final ExecutorService threads;
 
-    Terminals(BftClient client, Scale scale, int count) {
-        BftClient keyed = new ClientView(client) {
-            @Override
-            public CompletableFuture<byte[]> invoke(byte[] operation) {
-                return withNewKey().invoke(operation);
-            }
-
-            @Override
-            public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-                return withNewKey().invokeWithReceipt(operation);
-            }
-
-            @Override
-            public CompletableFuture<Receipt> readWithReceipt(byte[] operation) {
-                return client.readWithReceipt(operation);
-            }
-
-            private BftClient withNewKey() {
-                return new CallKey(UUID.randomUUID().toString()).on(client);
-            }
-        };
-        OrderEntry database = ObjectClient.of(OrderEntry.class, keyed);
+    Terminals(OrderEntry database, Scale scale, int count) {
         terminals = IntStream.range(0, count)
                 .mapToObj(seed -> new Terminal(database, scale, seed))
                 .toList();
@@ -61,22 +34,23 @@ final class Terminals implements AutoCloseable {
 
     /** Each terminal begins a transaction as soon as its last one has ended. Returns the latencies in nanoseconds. */
     Histogram runFlatOut(Duration length) throws InterruptedException {
-        return run(System::nanoTime, length);
+        return run(System::nanoTime, System.nanoTime() + length.toNanos());
     }
 
     /** Latencies count from the time at which a transaction was due, so a stall cannot hide by holding up the load. */
-    Histogram runAt(int perSecond, Duration length) throws InterruptedException {
-        AtomicLong nextDue = new AtomicLong(System.nanoTime());
-        return run(() -> nextDue.getAndAdd(TimeUnit.SECONDS.toNanos(1) / perSecond), length);
+    Histogram runAt(int perSecond, long transactions) throws InterruptedException {
+        long pause = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        long began = System.nanoTime();
+        AtomicLong nextDue = new AtomicLong(began);
+        return run(() -> nextDue.getAndAdd(pause), began + transactions * pause);
     }
 
-    private Histogram run(LongSupplier dueTimes, Duration length) throws InterruptedException {
+    private Histogram run(LongSupplier dueTimes, long end) throws InterruptedException {
         Histogram latencies = new ConcurrentHistogram(3);
-        long end = System.nanoTime() + length.toNanos();
         List<Callable<Void>> work = terminals.stream()
                 .<Callable<Void>>map(terminal -> () -> {
                     for (long due = dueTimes.getAsLong(); due - end < 0; due = dueTimes.getAsLong()) {
-                        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+                        sleepUntil(due);
                         terminal.runNext();
                         latencies.recordValue(System.nanoTime() - due);
                     }
@@ -91,6 +65,16 @@ final class Terminals implements AutoCloseable {
             throw CliException.failure("a transaction failed: " + e.getCause().getMessage(), e);
         }
         return latencies;
+    }
+
+    /** {@link Thread#sleep} rounds up to milliseconds in Java 17, which would add half of one to each latency. */
+    private static void sleepUntil(long due) throws InterruptedException {
+        while (due - System.nanoTime() > 0) {
+            LockSupport.parkNanos(due - System.nanoTime());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        }
     }
 
     @Override

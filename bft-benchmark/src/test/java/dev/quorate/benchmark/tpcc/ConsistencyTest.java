@@ -22,6 +22,7 @@ class ConsistencyTest {
 
     private final Scale scale = Scale.of(2, 1);
     private final LocalClient client = LocalClient.of(Wholesaler.service(0));
+    private final Tables tables = new Tables.Replicated(client);
     private final OrderEntry database = ObjectClient.of(OrderEntry.class, client);
 
     @Test
@@ -32,16 +33,18 @@ class ConsistencyTest {
             terminal.runNext();
         }
         long orders = scale.initialOrders() + terminal.placedOrders();
-        Consistency.require(client, orders);
-        assertThatThrownBy(() -> Consistency.require(client, orders + 1)).hasMessageEndingWith("were acknowledged");
+        Consistency.require("it", tables, orders);
+        assertThatThrownBy(() -> Consistency.require("it", tables, orders + 1))
+                .hasMessageEndingWith("were acknowledged");
 
         Customer customer = database.orderStatus(new OrderEntry.ById(new CustomerId(DISTRICT, 1)))
                 .customer();
         database.loadCustomers(List.of(customer.with(new Account(BigDecimal.TEN, BigDecimal.ONE, 1, 0), "")));
-        assertThatThrownBy(() -> Consistency.require(client, orders)).hasMessageEndingWith("[8, 9, 10, 12]");
+        assertThatThrownBy(() -> Consistency.require("it", tables, orders)).hasMessageEndingWith("[8, 9, 10, 12]");
 
         Order stray = new Order(new OrderId(DISTRICT, 10_000), 2, Instant.EPOCH, Optional.empty(), 1, true);
         database.loadOrders(List.of(new FullOrder(stray, List.of())));
-        assertThatThrownBy(() -> Consistency.require(client, orders)).hasMessageEndingWith("[2, 3, 6, 8, 9, 10, 12]");
+        assertThatThrownBy(() -> Consistency.require("it", tables, orders))
+                .hasMessageEndingWith("[2, 3, 6, 8, 9, 10, 12]");
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -31,6 +32,11 @@ class TpccCommandTest {
         return output;
     }
 
+    static String[] smallCluster(String... more) {
+        String words = "cluster --percent=1 --warmup=0 --seconds=2 --rate=10 --transactions=20 --rounds=2 --heap=256";
+        return Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(more)).toArray(String[]::new);
+    }
+
     @Test
     void aloneItStatesTheCostOfEachTransaction() throws Exception {
         assertThat(run(0, "alone", "--percent=1", "--transactions=1000"))
@@ -42,9 +48,9 @@ class TpccCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"pbft", "minbft"})
     void aClusterStatesEachLoad(String protocol) throws Exception {
-        assertThat(run(0, "cluster", "--protocol=" + protocol, "--percent=1", "--warmup=0", "--seconds=2", "--rate=10"))
-                .containsPattern("flat out( +\\d+){6}")
-                .containsPattern("10/s( +\\d+){6}")
+        assertThat(run(0, smallCluster("--protocol=" + protocol, "--no-postgres")))
+                .containsPattern("flat out +Quorate( +[0-9.]+){8}")
+                .containsPattern("10/s +Quorate( +[0-9.]+){8}")
                 .contains(TpccCommand.VERDICT);
     }
 
@@ -52,5 +58,6 @@ class TpccCommandTest {
     void aMistakeIsNamed() throws Exception {
         assertThat(run(2)).contains("choose 'alone' or 'cluster'");
         assertThat(run(2, "alone", "--warehouses=0")).contains("--warehouses");
+        assertThat(run(2, "cluster", "--postgres=" + stores)).contains("package postgresql", "--no-postgres");
     }
 }

@@ -9,15 +9,14 @@ public final class Children {
 
     /** Starts a command that reads no input, and is killed when this process ends. */
     public static Process start(ProcessBuilder builder) throws IOException {
-        builder.command()
-                .addAll(
-                        0,
-                        List.of(
-                                "sh",
-                                "-c",
-                                "exec 3<&0; (read -r line <&3; kill -9 $$) >/dev/null 2>&1 & exec \"$@\"",
-                                "sh"));
-        return builder.start();
+        return signalledAtEnd(builder, "KILL").start();
+    }
+
+    /** Changes a command that reads no input, so that it gets the signal when its input is closed or this process ends. */
+    public static ProcessBuilder signalledAtEnd(ProcessBuilder builder, String signal) {
+        String script = "exec 3<&0; (read -r line <&3; kill -s " + signal + " $$) >/dev/null 2>&1 & exec \"$@\"";
+        builder.command().addAll(0, List.of("sh", "-c", script, "sh"));
+        return builder;
     }
 
     /** Resumes a paused child when this process ends, so that the child can notice that. */

@@ -1,0 +1,106 @@
+package dev.quorate.benchmark.tpcc;
+
+import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.Ratio;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
+import org.HdrHistogram.Histogram;
+
+/**
+ * The figures of one database under one load. Its servers are charged for all CPU time that they use from the creation of this on, also
+ * between their turns, so that work in the background counts.
+ */
+final class Tally {
+    private static final String LABELS = "%-9s %-10s";
+    private static final List<String> COLUMNS =
+            List.of("per second", "p50 ms", "p99 ms", "p99.9 ms", "CPU us", "all CPU", "KB written", "MiB resident");
+    private static final int[] DECIMALS = {0, 1, 1, 1, 0, 0, 0, 0};
+
+    static final String HEADING = String.format(LABELS, "load", "system") + "   " + String.join("   ", COLUMNS);
+
+    private record Turn(Histogram latencies, long nanos) {}
+
+    private record Start(Member member, Member.Usage usage) {}
+
+    private final Database database;
+    private final List<Start> starts = new ArrayList<>();
+    private final List<Turn> turns = new ArrayList<>();
+    private long bytesWritten;
+    private long residentBytes;
+
+    Tally(Database database) throws IOException {
+        this.database = database;
+        for (Member member : database.members()) {
+            starts.add(new Start(member, database.usageOf(member)));
+        }
+    }
+
+    void add(Histogram latencies, long nanos) throws IOException {
+        turns.add(new Turn(latencies, nanos));
+        for (Member member : database.members()) {
+            residentBytes = Math.max(residentBytes, member.residentBytes());
+        }
+    }
+
+    void addWrites(long bytes) {
+        bytesWritten += bytes;
+    }
+
+    /** A line for each, and then the first one's figures divided by the second one's. */
+    static List<String> table(String load, List<Tally> tallies) throws IOException {
+        List<String> lines = new ArrayList<>();
+        List<double[]> figures = new ArrayList<>();
+        for (Tally tally : tallies) {
+            double[] own = tally.figures();
+            figures.add(own);
+            lines.add(line(load, tally.database.name(), column -> own[column], false));
+        }
+        if (tallies.size() == 2) {
+            lines.add(line(load, "ratio", column -> figures.get(0)[column] / figures.get(1)[column], true));
+            lines.add(String.format(LABELS, load, "by turns")
+                    + "   rate " + ratio(tallies, turn -> turn.latencies().getTotalCount() / (double) turn.nanos())
+                    + ", p50 " + ratio(tallies, turn -> turn.latencies().getValueAtPercentile(50))
+                    + ", p99 " + ratio(tallies, turn -> turn.latencies().getValueAtPercentile(99)));
+        }
+        return lines;
+    }
+
+    private static String ratio(List<Tally> both, ToDoubleFunction<Turn> figure) {
+        return Ratio.of(both.get(0).turns, both.get(1).turns, figure).show(2);
+    }
+
+    private static String line(String load, String system, IntToDoubleFunction figures, boolean isRatio) {
+        StringBuilder line = new StringBuilder(String.format(LABELS, load, system));
+        for (int column = 0; column < COLUMNS.size(); column++) {
+            String format = "   %" + COLUMNS.get(column).length() + "." + (isRatio ? 2 : DECIMALS[column]) + "f";
+            line.append(String.format(Locale.ROOT, format, figures.applyAsDouble(column)));
+        }
+        return line.toString();
+    }
+
+    /** In the order of {@link #COLUMNS}. */
+    private double[] figures() throws IOException {
+        Histogram all = new Histogram(3);
+        turns.forEach(turn -> all.add(turn.latencies()));
+        LongSummaryStatistics cpuNanos = new LongSummaryStatistics();
+        for (Start start : starts) {
+            cpuNanos.accept(database.usageOf(start.member()).nanosSince(start.usage()));
+        }
+        double count = (double) all.getTotalCount();
+        return new double[] {
+            count * 1e9 / turns.stream().mapToDouble(Turn::nanos).sum(),
+            all.getValueAtPercentile(50) / 1e6,
+            all.getValueAtPercentile(99) / 1e6,
+            all.getValueAtPercentile(99.9) / 1e6,
+            cpuNanos.getMax() / 1e3 / count,
+            cpuNanos.getSum() / 1e3 / count,
+            bytesWritten / 1e3 / count / starts.size(),
+            residentBytes / (double) (1 << 20)
+        };
+    }
+}
