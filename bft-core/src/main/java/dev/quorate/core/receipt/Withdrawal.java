@@ -27,7 +27,9 @@ record Withdrawal(Path file, Decision decision, boolean isNamed) {
                             SignedChange.decode(Bytes.wrap(UserFiles.read(file, KeyChange.MAX_FILE_BYTES))))
                     .orElseThrow(IllegalArgumentException::new);
             return decision.isOf(cluster) ? Optional.of(new Withdrawal(file, decision, isNamed)) : Optional.empty();
-        } catch (ConfigException | IllegalArgumentException | UserFiles.RefusedException e) {
+        } catch (UserFiles.RefusedException e) {
+            throw new ConfigException(e.getMessage(), e);
+        } catch (ConfigException | IllegalArgumentException e) {
             throw new ConfigException(file + " is not a decision of this cluster, or is damaged: copy it again", e);
         }
     }

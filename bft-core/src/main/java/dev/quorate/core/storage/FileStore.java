@@ -152,6 +152,11 @@ public final class FileStore implements ReplicaStore {
             store.log = LogFiles.open(disk, reading, settings);
             snapshots.discardBelow(new SequenceNumber(reading.log().state.floor()));
             snapshots.tidyUp();
+            for (String name : disk.list()) {
+                if (name.endsWith(Layout.NEXT)) {
+                    disk.delete(name);
+                }
+            }
         }
         return new OpenedStore(store, StoreReader.recovered(disk, reading, snapshots.kept()));
     }

@@ -31,8 +31,10 @@ final class Layout {
     static final String LOST_LOG = "lost-log";
 
     static final String JOURNAL = "map-journal";
-    /** The journal while it is being rewritten. Not {@link #ASIDE}: the store deletes those files while the engine runs. */
-    static final String NEXT_JOURNAL = JOURNAL + ".next";
+    /** Ends the name of a rewritten journal, or of a deleted file's copy, until it is complete. Unlike {@link #ASIDE}, only a start deletes it. */
+    static final String NEXT = ".next";
+
+    static final String NEXT_JOURNAL = JOURNAL + NEXT;
     /** The journal that was set aside. */
     static final String OLD_JOURNAL = JOURNAL + ".old";
     /** The only subdirectory. A {@link Disk} does not list it. */

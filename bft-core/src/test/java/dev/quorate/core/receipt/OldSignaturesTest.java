@@ -27,6 +27,7 @@ import dev.quorate.core.wire.EpochEndVote;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.SignatureScheme;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,6 +148,11 @@ class OldSignaturesTest {
         expect(WITHDRAWN, old, receipt(0, 71, 2));
         assertThatThrownBy(() -> receipt(0, 69, 2).check(ClusterHistory.of(old).withDecision(file)))
                 .hasMessageContaining(WITHDRAWN);
+
+        try (RandomAccessFile grown = new RandomAccessFile(file.toFile(), "rw")) {
+            grown.setLength(1L << 30);
+        }
+        assertThatThrownBy(() -> ClusterHistory.of(old).withDecision(file)).hasMessageContaining("is too large");
     }
 
     @ParameterizedTest

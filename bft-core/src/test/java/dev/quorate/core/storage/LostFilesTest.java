@@ -114,6 +114,14 @@ class LostFilesTest {
     }
 
     @Test
+    void aStartDeletesTheCopiesThatACrashHasCutShort() throws IOException {
+        open().close();
+        Path copy = Files.createFile(folder.resolve("store/mark.next"));
+        open().close();
+        assertThat(copy).doesNotExist();
+    }
+
+    @Test
     void aSyncSavesTheSegmentOrJournalThatItIsFor() throws IOException {
         try (ReplicaStore store = openWithJournal(folder.resolve("store")).store();
                 StateEngine engine = store.openEngine()) {

@@ -34,7 +34,9 @@ public record ChangeFile(Path path) {
     public SignedChange read() throws IOException {
         try {
             return SignedChange.decode(Bytes.wrap(UserFiles.read(path, MAX_BYTES)));
-        } catch (IllegalArgumentException | UserFiles.RefusedException e) {
+        } catch (UserFiles.RefusedException e) {
+            throw CliException.mistake(e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
             throw CliException.mistake(path + " is not a reconfiguration file", e);
         }
     }
