@@ -14,17 +14,17 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Keeps a database's tables within one and a half times its live records. RocksDB cannot, because a deletion is tiny however large its record is, and
- * so causes no compaction. But a node's key has its length. Thread-safe.
+ * Bounds the garbage in a database's tables and WAL. RocksDB cannot, because a deletion is tiny however large its record is, and
+ * so causes no compaction. This class reads the size of a deleted node from its key. Thread-safe.
  *
  * <p>A compaction that fills the disk would stop the replica. So none begins without space for its output.
  */
 final class Compactor implements Closeable {
-    /** Leaves space for what is written during a compaction, within the documented bound of twice the live records. */
-    private static final double MOST_PER_LIVE_BYTE = 1.5;
+    /** With the slack, this stays within the documented bound of twice the live records plus 128 MiB. */
+    private static final double MOST_PER_LIVE_BYTE = 1.75;
 
     /** Less garbage is not worth a compaction. */
-    private static final long SLACK_BYTES = 64L << 20;
+    private static final long SLACK_BYTES = 112L << 20;
 
     /** What one compaction writes at most, beside the tables of level 0. */
     private static final long STEP_BYTES = 1L << 30;
@@ -99,7 +99,8 @@ final class Compactor implements Closeable {
                     .build());
             isAutomatic = hasRoom;
         }
-        if (running == null && tables > MOST_PER_LIVE_BYTE * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
+        long stored = tables + db.getLongProperty("rocksdb.cur-size-all-mem-tables"); // The WAL is no larger.
+        if (running == null && stored > MOST_PER_LIVE_BYTE * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
             long estimate = liveBytes;
             running = new Thread(() -> compactAll(estimate), "quorate-compaction");
             running.setDaemon(true);

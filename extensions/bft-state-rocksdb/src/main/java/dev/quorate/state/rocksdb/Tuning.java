@@ -9,19 +9,35 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Env;
 import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's settings, chosen to save CPU time. The load is unusual: new keys arrive nearly in order, values are incompressible and
+ * RocksDB's settings, chosen to save CPU time, and not to delay the log's syncs on the same disk. The load is unusual: new keys arrive nearly in order, values are incompressible and
  * never change, and about as many random old records are deleted as new ones are written.
  */
 final class Tuning implements AutoCloseable {
     private static final long MIB = 1 << 20;
-    private static final long WRITE_BUFFER_BYTES = 32 * MIB;
-    private static final int LEVEL_0_FILES = 12;
+
+    /** A node that is replaced while it is in the buffer never reaches a table, and so is never compacted. */
+    private static final long WRITE_BUFFER_BYTES = 128 * MIB;
+
+    /** This many new tables start a compaction. */
+    static final int LEVEL_0_FILES = 8;
+
+    /** Writing or deleting a whole file at once holds up other syncs for tens of milliseconds, so both go in steps. */
+    private static final long WRITE_STEP_BYTES = MIB / 2;
+
+    private static final long DELETE_STEP_BYTES = 2 * MIB;
+    private static final long DELETED_BYTES_PER_SECOND = 256 * MIB;
+
+    /** Beyond this multiple of the database, files that wait for their deletion go at once. */
+    private static final double MOST_TRASH = 3;
 
     /** Fixed, so that a later RocksDB writes nothing that an earlier release cannot read. */
     private static final int TABLE_FORMAT = 7;
@@ -48,8 +64,14 @@ final class Tuning implements AutoCloseable {
     }
 
     /** New options, which the caller closes before this. */
-    Options options() {
-        return options(true);
+    Options options() throws RocksDBException {
+        try (SstFileManager deleter =
+                new SstFileManager(Env.getDefault(), null, DELETED_BYTES_PER_SECOND, MOST_TRASH, DELETE_STEP_BYTES)) {
+            return options(true)
+                    .setSstFileManager(deleter) // The options keep their own reference.
+                    .setBytesPerSync(WRITE_STEP_BYTES)
+                    .setStrictBytesPerSync(true);
+        }
     }
 
     /** New options for reading a damaged database, whose WALs need not be complete. */
@@ -99,12 +121,12 @@ final class Tuning implements AutoCloseable {
                 .setDisableAutoCompactions(true) // The Compactor turns them on.
                 .setMaxCompactionBytes(512 * MIB)
                 .setMaxBytesForLevelMultiplier(2)
-                .setMaxBytesForLevelBase(LEVEL_0_FILES * WRITE_BUFFER_BYTES)
+                .setMaxBytesForLevelBase(512 * MIB)
                 .setNumLevels(12)
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
                 // A state transfer may write a GiB faster than it is compacted.
-                .setLevel0SlowdownWritesTrigger(4 * LEVEL_0_FILES)
-                .setLevel0StopWritesTrigger(6 * LEVEL_0_FILES);
+                .setLevel0SlowdownWritesTrigger(2 * LEVEL_0_FILES)
+                .setLevel0StopWritesTrigger(2 * LEVEL_0_FILES + 2);
     }
 
     private static void boundFiles(Options options) {

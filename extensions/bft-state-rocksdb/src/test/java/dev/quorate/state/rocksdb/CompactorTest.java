@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactorTest {
     private static final int MIB = 1 << 20;
 
+    /** What the manual allows beyond twice the map. */
+    private static final int SLACK_MIB = 128;
+
     @TempDir
     Path folder;
 
@@ -43,21 +46,34 @@ class CompactorTest {
         provider.load();
         Bytes value = Bytes.wrap(new byte[MIB]);
         try (StateEngine engine = provider.open(folder.resolve("map"))) {
-            for (int position = 0; position < 100; position++) {
+            for (int position = 0; position < SLACK_MIB; position++) {
                 engine.write(List.of(Change.put(key(position), value)), false);
             }
         }
         try (StateEngine engine = provider.open(folder.resolve("map"))) {
-            assertThat(mibOnDisk()).isGreaterThanOrEqualTo(100);
+            assertThat(mibOnDisk()).isGreaterThanOrEqualTo(SLACK_MIB);
 
             engine.write(
-                    IntStream.range(3, 100)
+                    IntStream.range(3, SLACK_MIB)
                             .mapToObj(position -> Change.delete(key(position)))
                             .toList(),
                     false);
 
             eventually().until(() -> mibOnDisk() < 5);
             assertThat(engine.get(key(2))).contains(value);
+        }
+    }
+
+    @Test
+    void nodesThatAreReplacedInTheWriteBufferCountTowardsTheBound() throws Exception {
+        RocksProvider provider = new RocksProvider();
+        provider.load();
+        Bytes value = Bytes.wrap(new byte[MIB]);
+        try (StateEngine engine = provider.open(folder.resolve("map"))) {
+            for (int position = 1; position <= 120; position++) {
+                engine.write(List.of(Change.put(key(position), value), Change.delete(key(position - 1))), false);
+            }
+            eventually().until(() -> mibOnDisk() < 20);
         }
     }
 

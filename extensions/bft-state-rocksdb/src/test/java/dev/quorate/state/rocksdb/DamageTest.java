@@ -216,8 +216,8 @@ class DamageTest {
     @Test
     void corruptionThatACompactionFindsIsReportedByAWrite() throws Exception {
         flip(file(".sst"), 0.3);
-        // Twelve overlapping tables start a compaction, and each start makes one table.
-        for (int tables = 3; tables < 12; tables++) {
+        // Enough overlapping tables start a compaction, and each start makes one table.
+        for (int tables = 3; tables < Tuning.LEVEL_0_FILES; tables++) {
             open();
             engine.write(List.of(Change.put(key(0), value(0)), Change.delete(key(ALL))), false);
         }
