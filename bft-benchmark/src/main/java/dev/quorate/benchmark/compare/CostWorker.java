@@ -31,8 +31,8 @@ public final class CostWorker {
     static final String CONNECT = "connect";
     static final String END_ROUND = "end";
 
-    /** The serial collector works in rare bursts on the VM thread, so allocation stands in for it. */
-    private static final String UNCOUNTED_THREADS = "^(VM Thread|" + AllocationAgent.THREAD + ")$";
+    /** The collector works in rare bursts, so allocation stands in for it. */
+    private static final String UNCOUNTED_THREADS = "^(VM Thread|GC Thread.*|G1 .*|" + AllocationAgent.THREAD + ")$";
 
     private static final int PATIENCE_MILLIS = 10_000;
     private static final int AGENT_TIMEOUT_MILLIS = 60_000;

@@ -20,11 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DeployFilesTest {
     private static final String MEMBERS_PORT = "17000";
     private static final String HTTP_PORT = "17100";
+    private static final String KV_OPTIONS = "bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/";
 
     @Test
     void theBenchmarksUseTheJavaOptionsOfTheStartersLocalCluster() throws IOException {
-        List<String> deployed = options("starter/java.options");
-        List<String> local = options("bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/java.options");
+        List<String> all = options("starter/java.options");
+        List<String> collector = options(KV_OPTIONS + "collector.options");
+        assertThat(all).containsSequence(collector);
+
+        List<String> deployed = all.subList(0, all.indexOf(collector.get(0)));
+        List<String> local = options(KV_OPTIONS + "java.options");
 
         assertThat(local).startsWith(deployed.toArray(String[]::new));
         assertThat(Sources.ROOT.resolve("starter/cluster"))

@@ -84,7 +84,7 @@ final class GuideReader implements AutoCloseable {
         Map<String, String> environment = bash.environment();
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("PATH", Path.of(Programs.JAVA).getParent() + File.pathSeparator + System.getenv("PATH"));
-        environment.put("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
         environment.remove("MAVEN_ARGS");
         environment.merge(
                 "MAVEN_OPTS",

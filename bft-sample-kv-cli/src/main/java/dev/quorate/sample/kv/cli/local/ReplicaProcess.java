@@ -44,11 +44,10 @@ public final class ReplicaProcess {
     /** Java options for replicas that should start quickly. */
     public static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    /** A heap that starts small and grows with the state. */
-    static final List<String> SMALL_HEAP = optionsIn("small-heap.options");
+    private static final List<String> COLLECTOR = optionsIn("collector.options");
 
-    /** If the user sets one of these options, {@link #SMALL_HEAP} is left out. Java refuses to start with two collectors. */
-    static final Pattern CHOSEN_HEAP = Pattern.compile("-XX:[+-]Use[A-Za-z0-9]*GC|-Xm[sn]|-XX:InitialRAMPercentage");
+    /** If the user sets one of these options, {@link #COLLECTOR} is left out. Java refuses to start with two collectors. */
+    static final Pattern CHOSEN_COLLECTOR = Pattern.compile("-XX:[+-]Use[A-Za-z0-9]*GC|-XX:MaxGCPauseMillis");
 
     /** Java options for replicas that should be fast in the long run, as in the {@code kv} script. */
     public static final List<String> FULL_SPEED = fullSpeed(System.getenv());
@@ -77,9 +76,10 @@ public final class ReplicaProcess {
 
     static List<String> fullSpeed(Map<String, String> environment) {
         boolean isChosen = Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
-                .anyMatch(name ->
-                        CHOSEN_HEAP.matcher(environment.getOrDefault(name, "")).find());
-        return isChosen ? List.of() : SMALL_HEAP;
+                .anyMatch(name -> CHOSEN_COLLECTOR
+                        .matcher(environment.getOrDefault(name, ""))
+                        .find());
+        return isChosen ? List.of() : COLLECTOR;
     }
 
     /** Reads an argument file of the {@code kv} script, in bft-sample-kv. Java cannot do that itself, because the file may be in a jar. */

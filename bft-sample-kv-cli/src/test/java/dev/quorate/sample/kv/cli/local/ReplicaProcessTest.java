@@ -10,17 +10,17 @@ import org.junit.jupiter.api.Test;
 
 final class ReplicaProcessTest {
     @Test
-    void theScriptLeavesOutTheSmallHeapForTheSameOptions() throws IOException {
+    void theScriptLeavesOutTheCollectorForTheSameOptions() throws IOException {
         assertThat(Files.readString(Path.of("../bft-sample-kv/kv")))
-                .contains("chosen='" + ReplicaProcess.CHOSEN_HEAP + "'");
+                .contains("chosen='" + ReplicaProcess.CHOSEN_COLLECTOR + "'");
     }
 
     @Test
     void aUsersCollectorGoesFirstButALimitOfTheHeapChangesNothing() {
         assertThat(ReplicaProcess.fullSpeed(Map.of("JAVA_TOOL_OPTIONS", "-Xmx512m")))
-                .contains("-XX:+UseSerialGC")
+                .contains("-XX:+UseG1GC")
                 .allMatch(option -> option.startsWith("-X"));
-        assertThat(ReplicaProcess.fullSpeed(Map.of("JDK_JAVA_OPTIONS", "-Xmx8g -XX:+UseG1GC")))
+        assertThat(ReplicaProcess.fullSpeed(Map.of("JDK_JAVA_OPTIONS", "-Xmx8g -XX:+UseZGC")))
                 .isEmpty();
     }
 }
