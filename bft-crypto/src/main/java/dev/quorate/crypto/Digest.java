@@ -51,7 +51,7 @@ public final class Digest implements Comparable<Digest> {
 
     /** Returns a fresh copy of the 32 bytes. */
     public byte[] toArray() {
-        return value.clone();
+        return Arrays.copyOf(value, LENGTH);
     }
 
     public Bytes toBytes() {

@@ -54,6 +54,6 @@ public final class SharedKey {
         } catch (InvalidKeyException e) {
             throw new IllegalStateException("HMAC takes any key", e);
         }
-        return mac.doFinal(content.toArray());
+        return mac.doFinal(content.toBytes().unsafeArray());
     }
 }

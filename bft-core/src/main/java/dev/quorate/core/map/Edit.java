@@ -68,11 +68,10 @@ final class Edit {
         if (edited.count() == 0) {
             return null;
         }
-        Node top = parentOf(edited);
-        if (top.count() > 1) {
-            return new Link(top, at, budget);
+        if (isTooLarge(edited)) {
+            return new Link(parentOf(edited), at, budget);
         }
-        return edited.level() > Node.LEAF && edited.count() == 1 ? edited.child(0) : top.child(0);
+        return edited.level() > Node.LEAF && edited.count() == 1 ? edited.child(0) : new Link(edited, at, budget);
     }
 
     private Node open(Link link) {
@@ -96,7 +95,7 @@ final class Edit {
             child = to < node.count()
                     ? child.append(open(node.child(to++)))
                     : open(node.child(--from)).append(child);
-        } else if (!isTooLarge(child) && child.key(0).equals(node.key(from))) {
+        } else if (!isTooLarge(child) && node.hasFirstKeyOf(from, child)) {
             return node.withChild(from, new Link(child, at, budget));
         }
         return node.replace(from, to, parentOf(child));
@@ -104,7 +103,7 @@ final class Edit {
 
     private Node editLeaf(Node leaf) {
         int floor = leaf.floor(key);
-        boolean exists = floor >= 0 && leaf.key(floor).equals(key);
+        boolean exists = floor >= 0 && leaf.hasKey(floor, key);
         hasChanged = exists || value.isPresent();
         int entryBytes = value.map(bytes -> key.length() + bytes.length()).orElse(0);
         addedEntries = (value.isPresent() ? 1 : 0) - (exists ? 1 : 0);

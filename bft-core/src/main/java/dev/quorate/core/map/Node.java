@@ -40,7 +40,7 @@ public final class Node {
     /** Where each entry begins, and where the last one ends. */
     private final int[] starts;
 
-    /** The children whose ids are not in {@link #bytes} yet, by entry; null in a node that was read. */
+    /** The children whose ids are not in {@link #bytes} yet, by entry. Null if there are none, as in a node that was read. */
     private final Link[] changed;
 
     private Node(byte[] bytes, int[] starts, Link[] changed) {
@@ -82,7 +82,7 @@ public final class Node {
     static Node of(int level, Bytes key, Bytes value) {
         byte[] bytes = begin(level, key, value.length())
                 .putInt(value.length())
-                .put(value.unsafeBuffer())
+                .put(value.unsafeArray())
                 .array();
         return single(bytes, null);
     }
@@ -96,11 +96,11 @@ public final class Node {
         return ByteBuffer.allocate(HEADER_BYTES + LENGTHS_BYTES + key.length() + payloadBytes)
                 .put((byte) level)
                 .putChar((char) key.length())
-                .put(key.unsafeBuffer());
+                .put(key.unsafeArray());
     }
 
     private static Node single(byte[] bytes, Link child) {
-        return new Node(bytes, new int[] {HEADER_BYTES, bytes.length}, new Link[] {child});
+        return new Node(bytes, new int[] {HEADER_BYTES, bytes.length}, child == null ? null : new Link[] {child});
     }
 
     // --- reading
@@ -168,6 +168,17 @@ public final class Node {
         return Arrays.compareUnsigned(bytes, from, from + keyLength(entry), other, 0, other.length);
     }
 
+    boolean hasKey(int entry, Bytes key) {
+        return compareKey(entry, key.unsafeArray()) == 0;
+    }
+
+    /** Whether an entry has the first key of {@code that}. */
+    boolean hasFirstKeyOf(int entry, Node that) {
+        int from = starts[entry];
+        int to = payloadAt(entry) - Integer.BYTES;
+        return Arrays.equals(bytes, from, to, that.bytes, HEADER_BYTES, that.payloadAt(0) - Integer.BYTES);
+    }
+
     boolean isChild(int entry) {
         return bytes[payloadAt(entry) - Integer.BYTES] == CHILD;
     }
@@ -187,7 +198,7 @@ public final class Node {
 
     /** Only for a node that was read. */
     NodeId childId(int entry) {
-        return NodeId.read(ByteBuffer.wrap(bytes, payloadAt(entry), NodeId.BYTES));
+        return NodeId.read(bytes, payloadAt(entry));
     }
 
     /** The ids of all children of a node that was read, in their order. */
@@ -260,7 +271,10 @@ public final class Node {
     /** A node in which the entries of {@code inserted} take the place of those from {@code from} up to {@code to}. */
     Node replace(int from, int to, Node inserted) {
         int added = inserted.length() - HEADER_BYTES;
-        Node result = sized(count() - (to - from) + inserted.count(), length() - (starts[to] - starts[from]) + added);
+        Node result = sized(
+                count() - (to - from) + inserted.count(),
+                length() - (starts[to] - starts[from]) + added,
+                changed != null || inserted.changed != null);
         result.copy(0, this, 0, from);
         result.copy(from, inserted, 0, inserted.count());
         result.copy(from + inserted.count(), this, to, count());
@@ -285,13 +299,13 @@ public final class Node {
 
     /** A node with the entries from {@code from} up to {@code to}. */
     Node slice(int from, int to) {
-        Node result = sized(to - from, HEADER_BYTES + starts[to] - starts[from]);
+        Node result = sized(to - from, HEADER_BYTES + starts[to] - starts[from], changed != null);
         result.copy(0, this, from, to);
         return result;
     }
 
-    private Node sized(int count, int length) {
-        Node result = new Node(new byte[length], new int[count + 1], new Link[count]);
+    private Node sized(int count, int length, boolean hasChanged) {
+        Node result = new Node(new byte[length], new int[count + 1], hasChanged ? new Link[count] : null);
         result.bytes[0] = bytes[0];
         result.starts[0] = HEADER_BYTES;
         return result;

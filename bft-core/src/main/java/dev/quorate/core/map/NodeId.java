@@ -3,7 +3,10 @@ package dev.quorate.core.map;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +21,8 @@ public final class NodeId implements Comparable<NodeId> {
 
     private static final int LENGTH_AT = Long.BYTES;
     private static final int DIGEST_AT = LENGTH_AT + Integer.BYTES;
+
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
 
@@ -38,6 +43,10 @@ public final class NodeId implements Comparable<NodeId> {
         byte[] bytes = new byte[BYTES];
         in.get(bytes);
         return new NodeId(bytes);
+    }
+
+    static NodeId read(byte[] source, int offset) {
+        return new NodeId(Arrays.copyOfRange(source, offset, offset + BYTES));
     }
 
     /** Splits what {@link #join} wrote. Throws {@link IllegalArgumentException} if an id is cut short. */
@@ -64,7 +73,7 @@ public final class NodeId implements Comparable<NodeId> {
 
     /** The length of the node in bytes; never negative. */
     public int length() {
-        return ByteBuffer.wrap(bytes).getInt(LENGTH_AT) & Integer.MAX_VALUE;
+        return (int) INT.get(bytes, LENGTH_AT) & Integer.MAX_VALUE;
     }
 
     boolean hasChildren() {
@@ -89,7 +98,7 @@ public final class NodeId implements Comparable<NodeId> {
 
     @Override
     public int hashCode() {
-        return ByteBuffer.wrap(bytes).getInt(DIGEST_AT);
+        return (int) INT.get(bytes, DIGEST_AT);
     }
 
     @Override

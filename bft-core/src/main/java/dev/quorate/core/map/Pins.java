@@ -35,13 +35,14 @@ final class Pins {
         /** The spill that has replaced the next one; 0 if there is none. */
         private long replacement;
 
-        /** The later trees, each with the spill before it. */
-        private final Map<Tree, Long> lent = new WeakHashMap<>(1);
+        /** The later trees, each with the spill before it. Most calls see no spill, and need no map. */
+        private Map<Tree, Long> lent = Map.of();
 
         /** Also holds the service's present tree, for as long as anything refers to it. Nobody has to close a range or a view. */
         void lend(Tree tree) {
             synchronized (Pins.this) {
                 if (hasSeenSpill()) {
+                    lent = lent.isEmpty() ? new WeakHashMap<>(1) : lent;
                     lent.putIfAbsent(tree, last);
                 }
             }

@@ -72,7 +72,7 @@ public final class Tree {
             node = node.child(entry).follow(source);
             entry = node.floor(key);
         }
-        return entry >= 0 && node.key(entry).equals(key) ? Optional.of(node.value(entry, source)) : Optional.empty();
+        return entry >= 0 && node.hasKey(entry, key) ? Optional.of(node.value(entry, source)) : Optional.empty();
     }
 
     /** See {@link StateMap#range} and {@link Cursor}. */

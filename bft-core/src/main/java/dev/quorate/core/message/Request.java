@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.crypto.Bytes;
+import java.util.List;
 
 /**
  * REQUEST: a client asks for an operation. Signed by the client.
@@ -39,6 +40,8 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
         /** Asks for the agreed time, by expiring. As a session id query, it asks for the time beside the id. */
         TIME(5);
 
+        private static final List<Kind> ALL = List.of(values());
+
         private final int code;
 
         Kind(int code) {
@@ -60,10 +63,10 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
 
         /** Throws {@link IllegalArgumentException} if no kind has that code. */
         public static Kind ofCode(int code) {
-            if (code < 0 || code >= values().length) {
+            if (code < 0 || code >= ALL.size()) {
                 throw new IllegalArgumentException("kind " + code);
             }
-            return values()[code];
+            return ALL.get(code);
         }
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,6 +33,8 @@ public record Result(Outcome outcome, Bytes value) {
         /** It was ordered after its deadline, and has not run. The value is the agreed time (8); a reply omits an old one. */
         EXPIRED(8);
 
+        private static final List<Outcome> ALL = List.of(values());
+
         private final int code;
 
         Outcome(int code) {
@@ -44,7 +47,7 @@ public record Result(Outcome outcome, Bytes value) {
 
         /** The outcome with that code; throws {@link IllegalArgumentException} if there is none. */
         public static Outcome ofCode(int code) {
-            for (Outcome outcome : values()) {
+            for (Outcome outcome : ALL) {
                 if (outcome.code == code) {
                     return outcome;
                 }

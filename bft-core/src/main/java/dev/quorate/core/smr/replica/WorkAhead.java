@@ -134,9 +134,10 @@ final class WorkAhead {
         done.calls.forEach((client, count) -> {
             long before =
                     done.usedBefore.getOrDefault(client, times.usage(client).totalNanos());
-            times.add(client, counted(spent, client), longest(spent, client), count);
+            long counted = counted(spent, client);
+            times.add(client, counted, longest(spent, client), count);
             if (hasKeptOthersWaiting(client, times.usage(client).totalNanos() - before)) {
-                times.restrain(client, counted(spent, client), readings.wallClockMillis());
+                times.restrain(client, counted, readings.wallClockMillis());
             }
             if (count.equals(calls.get(client)) && !pool.has(client)) {
                 times.onPause(client, readings.wallClockMillis());

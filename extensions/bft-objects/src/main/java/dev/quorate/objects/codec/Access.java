@@ -1,8 +1,12 @@
 package dev.quorate.objects.codec;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
 
 /** Makes non-public members accessible to reflection. */
 public final class Access {
@@ -15,6 +19,15 @@ public final class Access {
             return member;
         } catch (InaccessibleObjectException e) {
             throw new UnfitException(member + " is closed to reflection: let module-info.java open its package");
+        }
+    }
+
+    /** Opens a method without parameters. The handle takes and returns an {@code Object}, and is quicker than reflection. */
+    static MethodHandle getter(Method method) {
+        try {
+            return MethodHandles.lookup().unreflect(open(method)).asType(MethodType.genericMethodType(1));
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(method + " was opened", e);
         }
     }
 

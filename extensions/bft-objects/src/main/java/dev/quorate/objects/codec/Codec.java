@@ -2,7 +2,6 @@ package dev.quorate.objects.codec;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -84,7 +83,7 @@ public interface Codec<T> extends Decoder<T> {
      * takes no more memory.
      */
     static byte[] bytesOf(Writing writing, int most) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Sink bytes = new Sink(0);
         CodedOutputStream out = CodedOutputStream.newInstance(
                 new OutputStream() {
                     @Override
@@ -107,7 +106,7 @@ public interface Codec<T> extends Decoder<T> {
         } catch (IOException e) {
             // It is too long, as its length shows.
         }
-        return bytes.toByteArray();
+        return bytes.finish();
     }
 
     /**

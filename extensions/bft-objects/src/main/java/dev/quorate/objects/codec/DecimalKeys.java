@@ -1,6 +1,5 @@
 package dev.quorate.objects.codec;
 
-import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -23,7 +22,7 @@ final class DecimalKeys {
 
     private DecimalKeys() {}
 
-    static void write(BigDecimal key, ByteArrayOutputStream out) {
+    static void write(BigDecimal key, Sink out) {
         out.write(key.signum() + 1);
         if (key.signum() == 0) {
             return;
