@@ -176,6 +176,7 @@ public final class ClientProtocol {
     private void onConnected(ReplicaId replica, List<ClientEffect> effects) {
         links.onConnected(replica);
         watches.onConnected(replica, effects);
+        reads.onConnected(replica, effects);
         local.onConnected(replica, effects);
         session.onConnected(replica, effects);
     }

@@ -50,6 +50,14 @@ class FastReadTest {
     }
 
     @Test
+    void aNewChannelGetsTheReadsThatItsReplicaHasNotAnswered() {
+        client.reads(11, "get").whatever();
+        client.regains(2).sendsRead(2, 1).nothingElse();
+        client.repliesToRead(2, 1, 5, "v").nothingElse();
+        client.regains(2).nothingElse();
+    }
+
+    @Test
     void withoutFastReadsAReadIsOrdered() {
         ClientSteps ordering = ClientSteps.ofFourReplicas();
         ordering.reads(11, "get").startsTimer(-1, 10_000).sends(0, 1, "get").nothingElse();
