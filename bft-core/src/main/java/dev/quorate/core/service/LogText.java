@@ -19,6 +19,9 @@ public final class LogText {
 
     /** Whether a terminal shows this code point without acting upon it. */
     public static boolean isPlain(int c) {
+        if (c >= ' ' && c <= '~') {
+            return true;
+        }
         int type = Character.getType(c);
         return type != Character.CONTROL
                 && type != Character.FORMAT
@@ -27,8 +30,20 @@ public final class LogText {
                 && type != Character.UNASSIGNED;
     }
 
+    /** Whether all code points of the text are plain. */
+    public static boolean isPlain(String text) {
+        int at = 0;
+        while (at < text.length() && isPlain(text.codePointAt(at))) {
+            at += Character.charCount(text.codePointAt(at));
+        }
+        return at == text.length();
+    }
+
     /** The text as one line of bounded length, with Java's escapes for all that is not plain. The text may be null. */
     public static String of(String text) {
+        if (text != null && text.length() < MAX_CHARACTERS && isPlain(text)) {
+            return text;
+        }
         StringBuilder line = new StringBuilder();
         PrimitiveIterator.OfInt codePoints = String.valueOf(text).codePoints().iterator();
         while (codePoints.hasNext() && line.length() < MAX_CHARACTERS) {

@@ -2,7 +2,6 @@ package dev.quorate.operator;
 
 import dev.quorate.core.HostNames;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.runtime.Release;
 import dev.quorate.operator.backup.BackupCommand;
 import dev.quorate.operator.backup.DumpBackupCommand;
 import dev.quorate.operator.backup.RecoverCommand;
@@ -22,6 +21,7 @@ import dev.quorate.operator.change.SignCommand;
 import dev.quorate.operator.change.UpgradeCommand;
 import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.operator.cli.Startup;
 import dev.quorate.operator.found.CardCommand;
 import dev.quorate.operator.found.FingerprintCommand;
 import dev.quorate.operator.found.FoundCommand;
@@ -44,12 +44,6 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
-import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /**
  * The operator commands, as a standalone program or as part of yours. To add them to a picocli program:
@@ -63,13 +57,6 @@ import picocli.CommandLine.Spec;
  * dev.quorate.operator.cli.Program}, it can customise them further.
  */
 @Command(
-        name = "quorate",
-        description = "Create, monitor and reconfigure clusters of any service.",
-        mixinStandardHelpOptions = true,
-        scope = ScopeType.INHERIT,
-        versionProvider = OperatorCommand.Version.class,
-        synopsisSubcommandLabel = "COMMAND",
-        usageHelpAutoWidth = true,
         subcommands = {
             InitCommand.class,
             CardCommand.class,
@@ -103,25 +90,12 @@ import picocli.CommandLine.Spec;
             ExportJournalCommand.class,
             RedactJournalCommand.class,
             CheckJournalCommand.class
-        },
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:success",
-            "1:failure, for example because too few replicas answer",
-            "2:invalid arguments or input file"
         })
-public final class OperatorCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Option(names = "--verbose", scope = ScopeType.INHERIT, description = "Print a stack trace with errors.")
-    @SuppressWarnings("UnusedVariable") // OneLineErrors looks at the option.
-    private boolean verbose;
-
+public final class OperatorCommand extends RootCommand {
     /** Runs one command, and exits the process with its exit code. */
     public static void main(String[] args) {
         HostNames.cacheBriefly();
-        System.exit(commandLine().execute(args));
+        System.exit(commandLine(args).execute(args));
     }
 
     /**
@@ -142,7 +116,7 @@ public final class OperatorCommand implements Runnable {
     public static int execute(
             String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
         IFactory factory = knowing(service);
-        return offer(commandLine(factory, more), ReplicaCommand.class, factory)
+        return offer(commandLine(factory, more, args), ReplicaCommand.class, factory)
                 .setCommandName(name)
                 .execute(args);
     }
@@ -165,18 +139,24 @@ public final class OperatorCommand implements Runnable {
         };
     }
 
-    static CommandLine commandLine() {
-        return commandLine(CommandLine.defaultFactory(), List.of());
+    static CommandLine commandLine(String... args) {
+        return commandLine(CommandLine.defaultFactory(), List.of(), args);
     }
 
-    private static CommandLine commandLine(IFactory factory, List<?> more) {
-        CommandLine program = new CommandLine(new OperatorCommand(), factory);
+    private static CommandLine commandLine(IFactory factory, List<?> more, String... args) {
+        Startup.preloadTls(args);
+        CommandLine program = new CommandLine(new RootCommand(), factory);
+        Startup.needed(commands(), args).forEach(program::addSubcommand);
         for (Object command : more) {
             program.addSubcommand(command instanceof CommandLine made ? made : new CommandLine(command, factory));
         }
         CommandGroups.in(program, CommandGroups.OF_OPERATORS);
         // The name of a directory may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
+    }
+
+    private static List<Class<?>> commands() {
+        return List.of(OperatorCommand.class.getAnnotation(Command.class).subcommands());
     }
 
     /** Adds the operator commands to a program, except those whose names it already uses. Returns the program. */
@@ -199,8 +179,7 @@ public final class OperatorCommand implements Runnable {
     }
 
     private static CommandLine addAll(CommandLine program, IFactory factory) {
-        for (Class<?> command :
-                OperatorCommand.class.getAnnotation(Command.class).subcommands()) {
+        for (Class<?> command : commands()) {
             offer(program, command, factory);
         }
         return CommandGroups.in(program, CommandGroups.OF_OPERATORS);
@@ -208,22 +187,9 @@ public final class OperatorCommand implements Runnable {
 
     /** Adds a command unless the program has its own of that name. */
     private static CommandLine offer(CommandLine program, Class<?> command, IFactory factory) {
-        if (!program.getSubcommands()
-                .containsKey(command.getAnnotation(Command.class).name())) {
+        if (!program.getSubcommands().containsKey(Startup.nameOf(command))) {
             program.addSubcommand(new CommandLine(command, factory));
         }
         return program;
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
-    }
-
-    static final class Version implements IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"quorate " + Release.number()};
-        }
     }
 }

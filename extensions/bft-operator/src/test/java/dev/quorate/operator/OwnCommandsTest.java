@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -46,6 +47,20 @@ class OwnCommandsTest {
                         .addSubcommand("book", new Own())
                         .getUsageMessage())
                 .containsSubsequence("Commands:", "  book", "Run and monitor a cluster:", "  status");
+    }
+
+    @Test
+    void onlyTheTypedCommandIsBuiltUnlessHelpOrAnErrorListsThemAll() {
+        Set<String> all =
+                new CommandLine(new OperatorCommand()).getSubcommands().keySet();
+
+        assertThat(OperatorCommand.commandLine("status", "dir").getSubcommands())
+                .containsOnlyKeys("status");
+        assertThat(OperatorCommand.commandLine("--version").getSubcommands()).isEmpty();
+        assertThat(OperatorCommand.commandLine("--help").getSubcommands()).containsOnlyKeys(all);
+        assertThat(OperatorCommand.commandLine("--verbose", "status").getSubcommands())
+                .containsOnlyKeys(all);
+        assertThat(OperatorCommand.commandLine("statsu").getSubcommands()).containsOnlyKeys(all);
     }
 
     @Test

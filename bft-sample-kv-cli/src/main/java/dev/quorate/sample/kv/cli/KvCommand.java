@@ -93,10 +93,6 @@ final class KvCommand extends KvProgram implements Runnable {
     @SuppressWarnings("UnusedVariable") // OneLineErrors looks at the option.
     private boolean verbose;
 
-    static String nameOf(Class<?> command) {
-        return command.getAnnotation(Command.class).name();
-    }
-
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "a command is missing");

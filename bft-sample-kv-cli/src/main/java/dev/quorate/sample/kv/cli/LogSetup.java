@@ -3,19 +3,15 @@ package dev.quorate.sample.kv.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.stream.Stream;
 
 /** Logs to standard error, unless the user has configured Logback. Reading a {@code logback.xml} would slow every command's start. */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    /** A message that quotes a caller can neither begin a line nor steer a terminal. */
-    private static final String PATTERN =
-            "%d{HH:mm:ss.SSS} %-5level %logger{0} - %replace(%msg){'[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]', '?'}%n";
-
     @Override
     public ExecutionStatus configure(LoggerContext logs) {
         if (System.getProperty("logback.configurationFile") != null
@@ -23,9 +19,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                         .anyMatch(file -> LogSetup.class.getResource(file) != null)) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logs);
-        encoder.setPattern(PATTERN);
+        encoder.setLayout(new LogLayout());
         encoder.start();
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(logs);

@@ -1,9 +1,11 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.HostNames;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.operator.cli.Startup;
 import dev.quorate.sample.kv.KvException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -11,6 +13,7 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 import picocli.CommandLine.ParameterException;
@@ -21,13 +24,24 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        HostNames.cacheBriefly();
-        System.exit(run(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args));
+        // Java opens every jar for this, to look for a logger. Meanwhile, picocli builds the command.
+        CompletableFuture<Void> isSet =
+                CompletableFuture.runAsync(HostNames::cacheBriefly, task -> Schedulers.runAside("kv-start", task));
+        var unused = isSet.thenRun(() -> Startup.preloadTls(args));
+        CommandLine commands = commandsFor(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args);
+        isSet.join();
+        System.exit(commands.execute(args));
     }
 
     /** Runs one command, and returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, String... args) {
-        CommandLine commands = commands(out, err, CommandLine.defaultFactory(), typed(args));
+        return commandsFor(out, err, args).execute(args);
+    }
+
+    /** The program with the commands that these arguments need. */
+    static CommandLine commandsFor(PrintWriter out, PrintWriter err, String... args) {
+        CommandLine commands =
+                commands(out, err, CommandLine.defaultFactory(), Startup.needed(KvCommand.COMMANDS, args));
         // Said here, because what the annotation says is part of every command's help.
         commands.getCommandSpec()
                 .usageMessage()
@@ -36,15 +50,7 @@ public final class Main {
                         "To see it work:        kv demo",
                         "To create a cluster:   kv init DIR",
                         "Warnings go to standard error. KV_LOG=INFO shows more, and KV_LOG=OFF none.");
-        return commands.execute(args);
-    }
-
-    /** Only the command that was typed, if there is one: to know them all takes a fifth of a replica's start. */
-    static List<Class<?>> typed(String... args) {
-        List<Class<?>> typed = KvCommand.COMMANDS.stream()
-                .filter(each -> args.length > 0 && KvCommand.nameOf(each).equals(args[0]))
-                .toList();
-        return typed.isEmpty() ? KvCommand.COMMANDS : typed;
+        return commands;
     }
 
     /** The program with some commands; {@code factory} makes them and their parts. */

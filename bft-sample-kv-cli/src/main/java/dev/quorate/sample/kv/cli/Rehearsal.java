@@ -29,8 +29,8 @@ public final class Rehearsal {
         List<String> addresses = FreePorts.find(REPLICAS).stream()
                 .map(port -> "127.0.0.1:" + port)
                 .toList();
-        ClusterFolder folder =
-                ClusterFolder.create(path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.newest());
+        ClusterFolder folder = ClusterFolder.create(
+                path, ClusterFolder.Choices.of(Protocol.PBFT).withFastReads(true), addresses, 1, Versions.newest());
         List<Replica> replicas = new ArrayList<>();
         for (int id = 0; id < REPLICAS; id++) {
             replicas.add(folder.start(id, KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES)));
@@ -43,5 +43,6 @@ public final class Rehearsal {
             Main.run(nowhere, nowhere, command);
         }
         replicas.forEach(Replica::close);
+        Main.main(new String[] {"get", "--help"}); // Last, because it ends the process.
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.Startup;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class Shell {
     /** New ones for each line: they keep the values of their options. */
     CommandLine commands() {
         List<Class<?>> known = KvCommand.COMMANDS.stream()
-                .filter(each -> COMMANDS.contains(KvCommand.nameOf(each)))
+                .filter(each -> COMMANDS.contains(Startup.nameOf(each)))
                 .toList();
         return Main.commands(
                 parent.getOut(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.CommandGroups.Group;
+import dev.quorate.operator.cli.Startup;
 import dev.quorate.usig.UsigProvider;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,8 +40,8 @@ class KvCommandTest {
     void kvHasEveryCommandOfOperators() {
         Class<?>[] operators =
                 OperatorCommand.class.getAnnotation(Command.class).subcommands();
-        assertThat(KvCommand.COMMANDS.stream().map(KvCommand::nameOf))
-                .containsAll(Stream.of(operators).map(KvCommand::nameOf).toList());
+        assertThat(KvCommand.COMMANDS.stream().map(Startup::nameOf))
+                .containsAll(Stream.of(operators).map(Startup::nameOf).toList());
     }
 
     @Test
@@ -51,7 +52,7 @@ class KvCommandTest {
         assertThat(KvCommand.GROUPS)
                 .flatMap(Group::commands)
                 .containsExactlyInAnyOrderElementsOf(
-                        KvCommand.COMMANDS.stream().map(KvCommand::nameOf).toList());
+                        KvCommand.COMMANDS.stream().map(Startup::nameOf).toList());
         assertThat(help.toString())
                 .containsSubsequence("Use the store:", "  put ", "  status ", "  recover ")
                 .doesNotContain("Commands:");

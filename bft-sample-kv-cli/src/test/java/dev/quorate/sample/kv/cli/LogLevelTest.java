@@ -52,5 +52,10 @@ class LogLevelTest {
         assertThat(console.getEncoder().encode(new LoggingEvent("", root, Level.WARN, "a\nb", null, null)))
                 .asString(StandardCharsets.UTF_8)
                 .contains("WARN  ROOT - a?b");
+        assertThat(console.getEncoder()
+                        .encode(new LoggingEvent(
+                                "", logs.getLogger("a.B"), Level.ERROR, "c", new IOException("d"), null)))
+                .asString(StandardCharsets.UTF_8)
+                .matches("(?s)[0-9:]{8}\\.[0-9]{3} ERROR B - c\\Rjava.io.IOException: d\\R\tat .*\\R");
     }
 }

@@ -51,7 +51,7 @@ class DocumentedCommandsTest {
 
     private static CommandLine kv(String arguments) {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        return Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), Main.typed(arguments.split(" ", 2)));
+        return Main.commandsFor(nowhere, nowhere, arguments.split(" ", 2));
     }
 
     private static List<Path> pages() throws IOException {
