@@ -186,6 +186,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
                 parameters,
                 result,
                 Map.of(),
+                /* isPlain= */ true,
                 arguments -> OperationFormat.encode(operation.apply(arguments)),
                 this::result);
     }

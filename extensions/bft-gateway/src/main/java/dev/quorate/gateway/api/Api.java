@@ -45,6 +45,8 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
      * @param keptAs its name in the outcome of a call with a key; empty if that does not tell which method it was
      * @param parameters in their order
      * @param exceptions those that it declares, with their accessible fields
+     * @param isPlain whether encoding and decoding run only Quorate's and Java's code, and a result's JSON is at most about ten times its
+     *     size. Small calls of such a method need no worker
      * @param encoder makes the operation from the arguments
      */
     public record Call(
@@ -54,6 +56,7 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
             Map<String, Type> parameters,
             Type result,
             Map<Class<? extends Exception>, List<Field>> exceptions,
+            boolean isPlain,
             Function<Object[], byte[]> encoder,
             Decoder decoder) {}
 
@@ -112,6 +115,9 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
                 parameters,
                 remote.resultType(),
                 remote.exceptions(),
+                remote.exceptions().isEmpty()
+                        && Mappings.isPlain(remote.resultType())
+                        && parameters.values().stream().allMatch(Mappings::isPlain),
                 remote::encode,
                 answer -> decode(remote, answer));
     }

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  *
  * @param operation its description in OpenAPI
  * @param queryNames the parameters that this description allows in the query
+ * @param isPlain see {@link Api.Call#isPlain}
  * @param handler runs code of the service. Throws only before it has sent anything to the cluster. Cancelling its future withdraws what still waits
  */
 public record Route(
@@ -23,6 +24,7 @@ public record Route(
         String path,
         ObjectNode operation,
         List<String> queryNames,
+        boolean isPlain,
         Function<Request, CompletableFuture<Reply>> handler) {
     /** What a route does. Only a write changes anything. */
     public enum Kind {
@@ -36,7 +38,7 @@ public record Route(
 
     /** @param operation has all its parameters already */
     Route(Kind kind, String path, ObjectNode operation, Function<Request, CompletableFuture<Reply>> handler) {
-        this(kind, path, operation, List.copyOf(OpenApi.queryOf(operation)), handler);
+        this(kind, path, operation, List.copyOf(OpenApi.queryOf(operation)), false, handler);
     }
 
     /** The route's HTTP method. */

@@ -22,15 +22,23 @@ public final class Routes {
     private final Map<String, Route> byPath = new TreeMap<>();
     private final byte[] description;
 
-    /** @throws IllegalArgumentException if two things have one path, or a type has no JSON */
     public Routes(BftClient client, List<Api> apis) {
+        this(client, client, apis);
+    }
+
+    /**
+     * @param ofPlainCalls the client for the methods that are {@linkplain Api.Call#isPlain plain}
+     * @throws IllegalArgumentException if two things have one path, or a type has no JSON
+     */
+    public Routes(BftClient client, BftClient ofPlainCalls, List<Api> apis) {
         Mappings mappings = new Mappings();
         mappings.schemas().set(OpenApi.PROBLEM, Problem.schema());
         Map<String, CallRoute> kept = new HashMap<>();
         for (Api api : apis) {
             String parent = "/" + api.name() + "/";
             for (Api.Call call : api.calls()) {
-                CallRoute route = new CallRoute(client, parent + call.name(), call, mappings, api.requiresKeys());
+                BftClient its = call.isPlain() ? ofPlainCalls : client;
+                CallRoute route = new CallRoute(its, parent + call.name(), call, mappings, api.requiresKeys());
                 call.keptAs().ifPresent(name -> kept.put(name, route));
                 route.routes().forEach(this::add);
             }

@@ -36,6 +36,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     private final Channel channel;
     private final Shared shared;
     private final Memory.Account account;
+    private final String peer;
 
     /** Null between requests. */
     private Exchange exchange;
@@ -50,6 +51,9 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         this.channel = channel;
         this.shared = shared;
         this.account = shared.capacity().memory().new Account();
+        this.peer = channel.remoteAddress() instanceof InetSocketAddress address
+                ? NetUtil.toSocketAddressString(address)
+                : "-";
     }
 
     static void serve(Channel channel, Shared shared) {
@@ -134,9 +138,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     String peer() {
-        return channel.remoteAddress() instanceof InetSocketAddress address
-                ? NetUtil.toSocketAddressString(address)
-                : "-";
+        return peer;
     }
 
     // --- moving bytes

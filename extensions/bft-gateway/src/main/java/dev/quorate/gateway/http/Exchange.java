@@ -166,18 +166,19 @@ final class Exchange {
         sendWhole(whyNot.isEmpty() ? 200 : 503, TEXT, Body.of(whyNot.orElse(yes) + "\n"));
     }
 
-    /** The request has its turn. */
+    /** The request has its turn. It starts once all ready sockets are read, so that their calls reach the replicas together. */
     void start() {
         Route.Request request =
                 new Route.Request(target.query(), head.headers()::getAll, body, connection.account()::newAnswer);
-        await(body.length(), () -> route.answer(request));
+        connection.later(() -> await(body.length(), () -> route.answer(request)));
     }
 
     private void await(long inputBytes, Supplier<CompletableFuture<Route.Reply>> step) {
         connection.stopDeadline();
         CompletableFuture<Route.Reply> reply = new CompletableFuture<>();
         Futures.onEnd(reply, (done, failure) -> connection.later(() -> answer(done, failure)));
-        Runnable dequeue = shared.workers().submit(inputBytes, () -> Futures.completeWith(reply, step));
+        Workers workers = route.isPlain() ? shared.shortcut()::start : shared.workers();
+        Runnable dequeue = workers.submit(inputBytes, () -> Futures.completeWith(reply, step));
         withdrawal = () -> {
             dequeue.run();
             reply.cancel(false);

@@ -57,7 +57,7 @@ final class Memory {
             }
         }
 
-        /** An empty answer, which takes the place of the request's body. Writing to it may wait, so only workers do that. */
+        /** An empty answer, which takes the place of the request's body. Writing more than {@link #SMALL_BYTES} to it may wait, so only workers do that. */
         Body newAnswer() {
             synchronized (Memory.this) {
                 keep(0);
@@ -98,7 +98,9 @@ final class Memory {
                 long released = Math.max(0, bytes - most);
                 bytes -= released;
                 usedBytes -= released;
-                Memory.this.notifyAll();
+                if (waiting > 0) {
+                    Memory.this.notifyAll();
+                }
             }
         }
 

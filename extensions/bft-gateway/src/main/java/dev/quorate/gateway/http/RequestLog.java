@@ -45,7 +45,7 @@ final class RequestLog {
         if (!hasToken) {
             ofStranger(Level.INFO, "", line);
         } else if (LOG.isInfoEnabled()) {
-            LOG.info("{}", LogText.of(line.get()));
+            LOG.info(LogText.of(line.get()));
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Serves routes over HTTP/1.1. One thread serves all sockets, and never waits. The {@link Workers} read and write the JSON. */
+/** Serves routes over HTTP/1.1. One thread serves all sockets, and never waits. The {@link Workers} read and write the JSON, unless a call takes the {@link Shortcut}. */
 public final class Server implements AutoCloseable {
     /** How long calls may go on when the gateway has failed, and how long its thread may take to end. */
     private static final Duration BRIEFLY = Duration.ofSeconds(2);

@@ -8,7 +8,14 @@ import java.util.Optional;
 
 /** What all connections of a gateway share. */
 record Shared(
-        Routes routes, Guard guard, Capacity capacity, Workers workers, Health health, Meters meters, RequestLog log) {
+        Routes routes,
+        Guard guard,
+        Capacity capacity,
+        Workers workers,
+        Shortcut shortcut,
+        Health health,
+        Meters meters,
+        RequestLog log) {
     static Shared of(
             BftClient client,
             Optional<LocalSource> local,
@@ -20,8 +27,10 @@ record Shared(
                 local.map(LocalSource::view).orElse(client),
                 workers,
                 capacity.memory().maxBytes() / 2);
-        Routes routes = new Routes(served, apis);
+        Shortcut shortcut = new Shortcut(workers);
+        Routes routes = new Routes(served, served.on(shortcut::finish), apis);
         Health health = new Health(client, local, served::largeResults);
-        return new Shared(routes, guard, capacity, workers, health, new Meters(capacity, health), new RequestLog());
+        return new Shared(
+                routes, guard, capacity, workers, shortcut, health, new Meters(capacity, health), new RequestLog());
     }
 }

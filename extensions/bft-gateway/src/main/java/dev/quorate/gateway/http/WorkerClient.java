@@ -29,14 +29,26 @@ final class WorkerClient extends ClientView {
     private final BftClient client;
     private final Workers workers;
     private final long maxWaitingBytes;
-    private final AtomicLong waitingBytes = new AtomicLong();
-    private final AtomicLong largeResults = new AtomicLong();
+    private final AtomicLong waitingBytes;
+    private final AtomicLong largeResults;
 
     WorkerClient(BftClient client, Workers workers, long maxWaitingBytes) {
+        this(client, workers, maxWaitingBytes, new AtomicLong(), new AtomicLong());
+    }
+
+    private WorkerClient(
+            BftClient client, Workers workers, long maxWaitingBytes, AtomicLong waitingBytes, AtomicLong largeResults) {
         super(client);
         this.client = client;
         this.workers = workers;
         this.maxWaitingBytes = maxWaitingBytes;
+        this.waitingBytes = waitingBytes;
+        this.largeResults = largeResults;
+    }
+
+    /** A client that shares this one's bound, and completes its futures on other threads. */
+    WorkerClient on(Workers others) {
+        return new WorkerClient(client, others, maxWaitingBytes, waitingBytes, largeResults);
     }
 
     @Override

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +38,10 @@ import java.util.stream.Stream;
 /** Makes the {@link Mapping} of each type that replicated objects allow, and collects the schemas that have names. For one thread. */
 public final class Mappings {
     private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+
+    private static final Set<Class<?>> PLAIN_VALUES = Set.of(
+            String.class, byte[].class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class, Void.class);
+    private static final Set<Class<?>> PLAIN_CONTAINERS = Set.of(Optional.class, List.class, Set.class);
 
     private final Map<JavaType, Mapping> named = new HashMap<>();
     private final ObjectNode schemas = Json.object();
@@ -47,6 +52,17 @@ public final class Mappings {
     public static Type generic(Class<?> type, Type... arguments) {
         return TYPES.constructParametricType(
                 type, Stream.of(arguments).map(TYPES::constructType).toArray(JavaType[]::new));
+    }
+
+    /** Whether a type consists only of Java's simplest ones, which run no code of the application and have short JSON. */
+    public static boolean isPlain(Type declared) {
+        JavaType type = TYPES.constructType(declared);
+        if (type.hasRawClass(Map.class)) {
+            return type.getKeyType().hasRawClass(String.class) && isPlain(type.getContentType());
+        } else if (PLAIN_CONTAINERS.contains(type.getRawClass())) {
+            return isPlain(type.containedTypeOrUnknown(0));
+        }
+        return type.isPrimitive() || PLAIN_VALUES.contains(type.getRawClass());
     }
 
     /** The schemas to which those of the mappings refer, by name. Others may be added. */

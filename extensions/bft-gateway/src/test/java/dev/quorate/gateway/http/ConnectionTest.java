@@ -326,6 +326,7 @@ class ConnectionTest {
         assertThat(send(connect(), BALANCE)).startsWith("HTTP/1.1 200");
         answerCall();
         assertThat(read(callers.get(0))).startsWith("HTTP/1.1 200");
+        callers.forEach(EmbeddedChannel::runPendingTasks);
         tick(RouteQueue.SHORT_WAIT_TICKS + 1);
         assertThat(read(callers.get(callers.size() - 1))).startsWith("HTTP/1.1 429");
         assertThat(client.calls).hasSize(RouteQueue.MIN_RUNNING);
