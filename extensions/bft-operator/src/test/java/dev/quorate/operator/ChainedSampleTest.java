@@ -34,7 +34,7 @@ class ChainedSampleTest {
     }
 
     private static String timeOf(int entry) throws IOException {
-        return JsonText.members(Files.readAllLines(SAMPLE).get(entry)).get("time");
+        return (String) JsonText.read(Files.readAllLines(SAMPLE).get(entry)).get("time");
     }
 
     private Path edited(Path file, String from, String to) throws IOException {

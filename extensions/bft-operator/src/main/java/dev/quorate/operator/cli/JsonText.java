@@ -15,11 +15,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -40,8 +40,6 @@ public final class JsonText {
 
     /** A parsed value takes up to 100 bytes of heap. */
     private static final int MAX_TOKENS = UserFiles.HEAP_SHARE_BYTES / 16;
-    /** More than any line of an export has. */
-    private static final int MAX_MEMBERS = 100;
 
     /** Also matches an escaped backslash, so that the text after it is not taken for an escape. */
     private static final Pattern ESCAPED_SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
@@ -99,8 +97,7 @@ public final class JsonText {
                 generate(element, out);
             }
             out.writeEndArray();
-        } else if (value instanceof String text
-                && text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+        } else if (value instanceof String text && hasHalfAPair(text)) {
             // Parsers such as jq stop at half a surrogate pair.
             ByteBuffer units = ByteBuffer.allocate(text.length() * Character.BYTES);
             units.asCharBuffer().put(text);
@@ -114,18 +111,13 @@ public final class JsonText {
         }
     }
 
-    /** The members of the one small object in a string: strings as they are, and others as JSON. Empty for any other text. */
-    public static Map<String, String> members(String text) {
-        Map<String, String> members = new TreeMap<>();
-        try (JsonParser in = JSON.createParser(text)) {
-            boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
-            while (isObject && members.size() < MAX_MEMBERS && in.nextToken() == JsonToken.FIELD_NAME) {
-                members.put(in.currentName(), in.nextToken().isScalarValue() ? in.getText() : copy(in));
+    private static boolean hasHalfAPair(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return !StandardCharsets.UTF_8.newEncoder().canEncode(text);
             }
-            return in.nextToken() == null ? members : Map.of();
-        } catch (IOException e) {
-            return Map.of();
         }
+        return false;
     }
 
     /** Whether a text is one object that {@link #shows} these members. */
@@ -163,14 +155,6 @@ public final class JsonText {
         }
     }
 
-    private static String copy(JsonParser in) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            out.copyCurrentStructure(in);
-        }
-        return text.toString();
-    }
-
     /** The one object in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
     public static Map<String, Object> read(String text) {
         return read(text, number -> number);
@@ -182,17 +166,23 @@ public final class JsonText {
     }
 
     private static Map<String, Object> read(String text, Function<String, Object> numbers) {
-        // A map's key may have half a surrogate pair, which Jackson refuses in a name if it is escaped.
-        String unescaped = ESCAPED_SURROGATE
-                .matcher(text)
-                .replaceAll(found ->
-                        found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
-        try (JsonParser in = JSON.createParser(unescaped)) {
+        try (JsonParser in = JSON.createParser(unescapeSurrogates(text))) {
             Map<String, Object> members = in.nextToken() == JsonToken.START_OBJECT ? readObject(in, numbers) : Map.of();
             return in.nextToken() == null ? members : Map.of();
         } catch (IOException e) {
             return Map.of();
         }
+    }
+
+    /** A map's key may have half a surrogate pair, which Jackson refuses in a name if it is escaped. */
+    private static String unescapeSurrogates(String text) {
+        if (!text.contains("\\uD") && !text.contains("\\ud")) {
+            return text;
+        }
+        return ESCAPED_SURROGATE
+                .matcher(text)
+                .replaceAll(found ->
+                        found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
     }
 
     private static Map<String, Object> readObject(JsonParser in, Function<String, Object> numbers) throws IOException {

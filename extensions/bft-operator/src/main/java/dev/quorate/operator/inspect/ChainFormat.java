@@ -52,10 +52,10 @@ final class ChainFormat {
     /**
      * Parses the next line. Empty unless it is exactly what {@link #next} makes of the result.
      *
+     * @param members what {@link JsonText#read} makes of the text
      * @param link that of the line before; null if it is unknown
      */
-    Optional<ExportLine> parse(String text, long number, Digest link, SignedHead head) {
-        Map<String, Object> members = JsonText.read(text); // Its advice on the heap must reach the user.
+    Optional<ExportLine> parse(String text, Map<String, Object> members, long number, Digest link, SignedHead head) {
         try {
             return parse(members, number, link).filter(line -> JsonText.represents(text, next(line, head)));
         } catch (RuntimeException e) {

@@ -63,13 +63,13 @@ final class ExportFile implements Closeable {
         if (file.tryLock() == null) {
             throw CliException.failure("another export is writing " + Text.quote(path) + "; wait for it to finish");
         }
-        Map<String, String> last = lineBefore(file.size());
+        Map<String, Object> last = lineBefore(file.size());
         if (last.isEmpty()
                 && afterLast(file.size(), each -> each == '\n') <= end
                 && JsonText.isCut(text(end - start))) {
             last = lineBefore(start);
         }
-        if (end > 0 && !NUMBER.matcher(last.getOrDefault("number", "")).matches()) {
+        if (end > 0 && !NUMBER.matcher(String.valueOf(last.get("number"))).matches()) {
             throw foreign();
         }
         return new FilterInputStream(from(0)) {
@@ -86,14 +86,14 @@ final class ExportFile implements Closeable {
         };
     }
 
-    private Map<String, String> lineBefore(long limit) throws IOException {
+    private Map<String, Object> lineBefore(long limit) throws IOException {
         end = afterLast(limit, each -> each > ' '); // A power loss may leave zeros.
         start = afterLast(end, each -> each == '\n');
         Matcher beginning = BEGINNING.matcher(text(Math.min(end - start, BLOCK_BYTES)));
         if ((!beginning.lookingAt() && !beginning.hitEnd()) || end - start > Integer.MAX_VALUE / 2) {
             throw foreign();
         }
-        return JsonText.members(text(end - start));
+        return JsonText.read(text(end - start));
     }
 
     private String text(long length) throws IOException {

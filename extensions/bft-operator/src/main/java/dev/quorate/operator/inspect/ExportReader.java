@@ -12,7 +12,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringTokenizer;
 import java.util.stream.IntStream;
 
 /**
@@ -97,15 +96,15 @@ final class ExportReader {
     }
 
     private ExportLine parse(boolean isFirst) throws InvalidProofException {
-        Map<String, String> members = JsonText.members(text);
-        long number = number(members.getOrDefault("number", ""));
+        Map<String, Object> members = members();
+        long number = number(members.get("number"));
         long from = number + 1 - number(members.getOrDefault(ExportPage.MISSED, "1"));
-        cluster = cluster == null ? members.getOrDefault("cluster", "") : cluster;
+        cluster = cluster == null ? String.valueOf(members.get("cluster")) : cluster;
         if (!cluster.equals(members.get("cluster"))) {
             throw lines.refused("it is of another cluster, or from before a restore");
         }
         boolean isInPage = page != null && linesOfPage < page.lineCount();
-        List<Receipt> receipts = isInPage ? List.of() : receipts(members.getOrDefault(ExportPage.RECEIPTS, ""));
+        List<Receipt> receipts = isInPage ? List.of() : receipts(members.get(ExportPage.RECEIPTS));
         head = receipts.isEmpty() ? head : SignedHead.in(receipts.get(0)).orElse(head);
         if (isFirst && head != null) {
             first = Math.max(0, from);
@@ -117,7 +116,7 @@ final class ExportReader {
         }
         next = number + 1;
         if (head != null) {
-            return parseChained(number);
+            return parseChained(members, number);
         } else if (page == null && !members.containsKey(ExportPage.RECEIPTS)) {
             if (from == next) { // It would not count as unsigned.
                 throw lines.refused("it stands for no entry, and has no head");
@@ -133,16 +132,18 @@ final class ExportReader {
         return page.meaning(linesOfPage++);
     }
 
-    private ExportLine parseChained(long number) {
-        enter(head.epoch());
-        format = format == null ? new ChainFormat(cluster) : format;
-        Optional<ExportLine> line;
+    private Map<String, Object> members() {
         try {
-            line = format.parse(text, number, link, head);
+            return JsonText.read(text);
         } catch (CliException e) {
             throw lines.refused(e.getMessage());
         }
-        return line.orElseThrow(() -> differs(number));
+    }
+
+    private ExportLine parseChained(Map<String, Object> members, long number) {
+        enter(head.epoch());
+        format = format == null ? new ChainFormat(cluster) : format;
+        return format.parse(text, members, number, link, head).orElseThrow(() -> differs(number));
     }
 
     private void beginPage(List<Receipt> receipts) throws InvalidProofException {
@@ -207,19 +208,20 @@ final class ExportReader {
         return lines.refused("entry " + number + " differs from what the replicas have signed");
     }
 
-    private long number(String digits) {
-        if (!ExportFile.NUMBER.matcher(digits).matches()) {
+    private long number(Object value) {
+        if (!(value instanceof String digits)
+                || !ExportFile.NUMBER.matcher(digits).matches()) {
             throw lines.refused("it is not a whole entry of an export, which has one JSON object in each line");
         }
         return Long.parseLong(digits);
     }
 
-    /** Ignores the array's syntax, because the whole line is compared afterwards. */
-    private List<Receipt> receipts(String array) throws InvalidProofException {
+    /** Ignores anything but an array, because the whole line is compared afterwards. */
+    private List<Receipt> receipts(Object array) throws InvalidProofException {
         List<Receipt> receipts = new ArrayList<>();
-        for (StringTokenizer texts = new StringTokenizer(array, "[\",]"); texts.hasMoreTokens(); ) {
+        for (Object encoded : array instanceof List<?> all ? all : List.of()) {
             try {
-                receipts.add(Receipt.decode(Bytes.wrap(Base64.getDecoder().decode(texts.nextToken()))));
+                receipts.add(Receipt.decode(Bytes.wrap(Base64.getDecoder().decode(String.valueOf(encoded)))));
             } catch (IllegalArgumentException e) {
                 throw lines.refused("a receipt is not in Base64");
             }

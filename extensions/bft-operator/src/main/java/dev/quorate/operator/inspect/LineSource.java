@@ -58,7 +58,8 @@ final class LineSource {
             while (position < limit && buffer[position] != '\n') {
                 position++;
             }
-            if (line.append(buffer, start, position - start).length() > MAX_LINE_CHARS) {
+            // StringBuilder copies a string in bulk, but an array character by character.
+            if (line.append(new String(buffer, start, position - start)).length() > MAX_LINE_CHARS) {
                 throw refused("it has more than " + MAX_LINE_CHARS
                         + " characters. If an entry can be that large, raise Java's -Xmx");
             } else if (position++ < limit) {

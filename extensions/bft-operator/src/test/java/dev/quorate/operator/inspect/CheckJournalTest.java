@@ -366,7 +366,7 @@ class CheckJournalTest {
 
     /** A reply with copies of the sample's first entry. */
     private static Bytes reply(long from, int count, long end) throws Exception {
-        String receipt = JsonText.members(sample().get(0)).get(ExportPage.RECEIPTS);
+        String receipt = (String) ((List<?>) JsonText.read(sample().get(0)).get(ExportPage.RECEIPTS)).get(0);
         ByteBuffer in = ByteBuffer.wrap(
                 Receipt.decode(Bytes.wrap(Base64.getMimeDecoder().decode(receipt)))
                         .result());
