@@ -40,6 +40,8 @@ public final class JsonText {
 
     /** A parsed value takes up to 100 bytes of heap. */
     private static final int MAX_TOKENS = UserFiles.HEAP_SHARE_BYTES / 16;
+    /** More than any line of an export has. */
+    private static final int MAX_MEMBERS = 100;
 
     /** Also matches an escaped backslash, so that the text after it is not taken for an escape. */
     private static final Pattern ESCAPED_SURROGATE = Pattern.compile("\\\\(?:\\\\|u([dD][89a-fA-F]\\p{XDigit}{2}))");
@@ -155,7 +157,7 @@ public final class JsonText {
         }
     }
 
-    /** The one object in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
+    /** The one object with few members in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
     public static Map<String, Object> read(String text) {
         return read(text, number -> number);
     }
@@ -187,7 +189,11 @@ public final class JsonText {
 
     private static Map<String, Object> readObject(JsonParser in, Function<String, Object> numbers) throws IOException {
         Map<String, Object> members = Untyped.object();
+        boolean isOutermost = in.getParsingContext().getParent().inRoot();
         while (in.nextToken() == JsonToken.FIELD_NAME) {
+            if (isOutermost && members.size() == MAX_MEMBERS) {
+                throw new IOException("too many members");
+            }
             members.put(in.currentName(), readValue(in.nextToken(), in, numbers));
         }
         return members;
