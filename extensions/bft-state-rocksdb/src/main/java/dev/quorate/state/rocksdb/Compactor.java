@@ -26,6 +26,12 @@ final class Compactor implements Closeable {
     /** Less garbage is not worth a compaction. */
     private static final long SLACK_BYTES = 112L << 20;
 
+    /** While writes go on and the disk has space, this much more garbage may gather, so that the live records are copied less often. */
+    private static final long GRACE_BYTES = 384L << 20;
+
+    /** Writes have paused if there was none for this long. */
+    private static final long PAUSE_MILLIS = 2000;
+
     /** What one compaction writes at most, beside the tables of level 0. */
     private static final long STEP_BYTES = 1L << 30;
 
@@ -41,6 +47,7 @@ final class Compactor implements Closeable {
     /** An estimate, which each full compaction corrects. */
     private long liveBytes;
 
+    private long writes;
     private boolean isAutomatic;
     private boolean isClosed;
 
@@ -77,6 +84,7 @@ final class Compactor implements Closeable {
         for (Change change : changes) {
             liveBytes += change.value().isPresent() ? bytesOf(change.key()) : -bytesOf(change.key());
         }
+        writes++;
         liveBytes = Math.max(1, liveBytes);
         saved.write(liveBytes);
         compactIfDue();
@@ -99,13 +107,30 @@ final class Compactor implements Closeable {
                     .build());
             isAutomatic = hasRoom;
         }
-        long stored = tables + db.getLongProperty("rocksdb.cur-size-all-mem-tables"); // The WAL is no larger.
-        if (running == null && stored > MOST_PER_LIVE_BYTE * liveBytes + SLACK_BYTES && hasRoom(free, liveBytes)) {
-            long estimate = liveBytes;
-            running = new Thread(() -> compactAll(estimate), "quorate-compaction");
+        if (running == null && excessBytes() > 0 && hasRoom(free, liveBytes)) {
+            running = new Thread(this::compactAll, "quorate-compaction");
             running.setDaemon(true);
             running.start();
         }
+    }
+
+    /** How far the files exceed their bound. The WAL is no larger than the write buffers. */
+    private double excessBytes() throws RocksDBException {
+        long stored = tableBytes() + db.getLongProperty("rocksdb.cur-size-all-mem-tables");
+        return stored - MOST_PER_LIVE_BYTE * liveBytes - SLACK_BYTES;
+    }
+
+    /** Returns the live bytes at the end of the wait. */
+    private synchronized long awaitPauseOrEndOfGrace() throws RocksDBException, InterruptedException {
+        long seen = -1;
+        while (!isClosed
+                && seen != writes
+                && excessBytes() < GRACE_BYTES
+                && hasRoom(directory.toFile().getUsableSpace() - STEP_BYTES, liveBytes)) {
+            seen = writes;
+            wait(PAUSE_MILLIS);
+        }
+        return liveBytes;
     }
 
     /** Whether the largest step fits of a compaction that keeps so many bytes. */
@@ -113,9 +138,10 @@ final class Compactor implements Closeable {
         return free >= kept || (free >= STEP_BYTES && free >= STEP_BYTES + levelZeroBytes());
     }
 
-    /** @param estimate the live bytes at its beginning. What it leaves below level 0 is their true number */
-    private void compactAll(long estimate) {
+    /** What it leaves below level 0 is the true number of the live bytes at its beginning. */
+    private void compactAll() {
         try {
+            long estimate = awaitPauseOrEndOfGrace();
             db.compactRange(db.getDefaultColumnFamily(), null, null, options);
             synchronized (this) {
                 if (!isClosed) {
@@ -124,7 +150,7 @@ final class Compactor implements Closeable {
                     onWritten(List.of());
                 }
             }
-        } catch (IOException | RocksDBException e) {
+        } catch (IOException | RocksDBException | InterruptedException e) {
             synchronized (this) {
                 failure = e;
             }
@@ -146,8 +172,9 @@ final class Compactor implements Closeable {
         synchronized (this) {
             isClosed = true;
             last = running;
+            options.setCanceled(true);
+            notifyAll();
         }
-        options.setCanceled(true);
         boolean wasInterrupted = false;
         while (last != null && last.isAlive()) {
             try {
