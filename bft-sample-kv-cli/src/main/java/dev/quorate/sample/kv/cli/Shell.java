@@ -41,8 +41,8 @@ final class Shell {
         return isOver;
     }
 
-    /** New ones for each line: they keep the values of their options. */
-    CommandLine commands() {
+    /** New ones for each line, because they keep the values of their options: the one that is named, or else all. */
+    CommandLine commands(String... name) {
         List<Class<?>> known = KvCommand.COMMANDS.stream()
                 .filter(each -> COMMANDS.contains(Startup.nameOf(each)))
                 .toList();
@@ -60,7 +60,7 @@ final class Shell {
                                 : CommandLine.defaultFactory().create(type);
                     }
                 },
-                known);
+                Startup.needed(known, name));
     }
 
     /**
@@ -115,7 +115,7 @@ final class Shell {
         }
         List<String> args = new ArrayList<>(List.of(command, "--client", String.valueOf(client), folder.toString()));
         args.addAll(rest);
-        CommandLine commands = commands();
+        CommandLine commands = commands(command);
         int code = commands.execute(args.toArray(String[]::new));
         CommandLine parsed = commands.getSubcommands().get(command);
         if (code == 0 && rest.size() > 1 && (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested())) {

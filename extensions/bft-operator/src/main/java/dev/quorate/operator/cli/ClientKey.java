@@ -3,8 +3,10 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,7 +38,35 @@ public final class ClientKey {
     }
 
     /** A client that outlives a command, with the configuration that it was made with. */
-    public record Shared(ClusterConfig config, BftClient bft) {}
+    public static final class Shared {
+        private final ClusterConfig config;
+        private final BftClient bft;
+
+        /** The time and the length of the configuration's file when it was last parsed. */
+        private List<Long> stamp = List.of();
+
+        private ClusterConfig parsed;
+
+        public Shared(ClusterConfig config, BftClient bft) {
+            this.config = config;
+            this.bft = bft;
+        }
+
+        public BftClient bft() {
+            return bft;
+        }
+
+        /** Parsing costs more than a call, so it is repeated only if the file has changed. */
+        private ClusterConfig configIn(Path folder, Program program) throws IOException {
+            File file = new ClusterFolder(folder).configFile().toFile();
+            List<Long> current = List.of(file.lastModified(), file.length());
+            if (!current.equals(stamp)) {
+                parsed = program.config(folder);
+                stamp = current;
+            }
+            return parsed;
+        }
+    }
 
     /** A client for the time of one command. */
     public record Lease(BftClient bft, boolean isShared) implements AutoCloseable {
@@ -62,12 +92,13 @@ public final class ClientKey {
 
     /** The configuration of the cluster in the directory, for a command of a program. */
     public ClusterConfig config(CommandSpec command) throws IOException {
-        return Program.of(command).config(path);
+        Program program = Program.of(command);
+        return shared.isPresent() ? shared.get().configIn(path, program) : program.config(path);
     }
 
     /** The shell's client if there is one, unless the command wants another timeout or the cluster has changed. */
     public Lease lease(ClusterConfig config) throws IOException {
-        Optional<Shared> same = shared.filter(some -> some.config().equals(config));
+        Optional<Shared> same = shared.filter(some -> some.config.equals(config));
         return same.isPresent() ? new Lease(same.get().bft(), true) : new Lease(connect(config), false);
     }
 
