@@ -121,7 +121,7 @@ final class Tuning implements AutoCloseable {
                 .setDisableAutoCompactions(true) // The Compactor turns them on.
                 .setMaxCompactionBytes(512 * MIB)
                 .setMaxBytesForLevelMultiplier(2)
-                .setMaxBytesForLevelBase(512 * MIB)
+                .setMaxBytesForLevelBase(LEVEL_0_FILES * WRITE_BUFFER_BYTES)
                 .setNumLevels(12)
                 .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
                 // A state transfer may write a GiB faster than it is compacted.
