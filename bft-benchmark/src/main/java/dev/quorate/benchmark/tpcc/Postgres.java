@@ -37,21 +37,6 @@ final class Postgres implements Database {
     /** More connections only contend for the rows of the warehouses and districts. */
     private static final int CONNECTIONS = Math.min(64, 4 * Runtime.getRuntime().availableProcessors());
 
-    private static final String SETTINGS = """
-            listen_addresses = '127.0.0.1'
-            unix_socket_directories = ''
-            shared_buffers = %sMB
-            synchronous_standby_names = '*'
-            primary_conninfo = 'host=127.0.0.1 port=%s user=postgres password=%s'
-            # The benchmark asks for checkpoints, and the log reuses its files.
-            checkpoint_timeout = 1d
-            min_wal_size = 8GB
-            max_wal_size = 8GB
-            # Otherwise the plans that were made for an empty table scan it until it is analysed again.
-            enable_seqscan = off
-            jit = off
-            """;
-
     private final Workspace workspace;
     private final Path programs;
     private final Path folder;
@@ -126,12 +111,26 @@ final class Postgres implements Database {
         workspace.run(
                 folder,
                 command(programs + "/initdb", "-Dprimary", "-Upostgres", "-Ascram-sha-256", "--pwfile=password", "-N"));
-        Files.writeString(
-                folder.resolve("primary/postgresql.conf"),
-                SETTINGS.formatted(bufferMib, ports.get(PRIMARY), password),
-                StandardOpenOption.APPEND);
+        Files.writeString(folder.resolve("primary/postgresql.conf"), settings(bufferMib), StandardOpenOption.APPEND);
         workspace.run(folder, command("cp", "-a", "primary", "standby"));
         workspace.run(folder, command("touch", "standby/standby.signal"));
+    }
+
+    private String settings(int bufferMib) {
+        return """
+            listen_addresses = '127.0.0.1'
+            unix_socket_directories = ''
+            shared_buffers = %sMB
+            synchronous_standby_names = '*'
+            primary_conninfo = 'host=127.0.0.1 port=%s user=postgres password=%s'
+            # The benchmark asks for checkpoints, and the log reuses its files.
+            checkpoint_timeout = 1d
+            min_wal_size = 8GB
+            max_wal_size = 8GB
+            # Otherwise the plans that were made for an empty table scan it until it is analysed again.
+            enable_seqscan = off
+            jit = off
+            """.formatted(bufferMib, ports.get(PRIMARY), password);
     }
 
     /** Drops the environment, which could name the files or the address of a real database, and the rights of root. */
