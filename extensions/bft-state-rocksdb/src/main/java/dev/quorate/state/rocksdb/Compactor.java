@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 
 /**
  * Bounds the garbage in a database's tables and WAL. RocksDB cannot, because a deletion is tiny however large its record is, and
@@ -39,7 +41,10 @@ final class Compactor implements Closeable {
     private static final int RECORD_OVERHEAD_BYTES = 64;
 
     private final RocksDB db;
+    private final SstFileManager deleter;
     private final Path directory;
+    private final LongSupplier freeBytes;
+    private final long pauseMillis;
     private final NumberFile saved;
     private final CompactRangeOptions options;
 
@@ -58,9 +63,17 @@ final class Compactor implements Closeable {
     private Exception failure;
 
     /** @param db opened with its automatic compactions off */
-    Compactor(RocksDB db, Path directory) throws IOException {
+    Compactor(RocksDB db, SstFileManager deleter, Path directory) throws IOException {
+        this(db, deleter, directory, directory.toFile()::getUsableSpace, PAUSE_MILLIS);
+    }
+
+    Compactor(RocksDB db, SstFileManager deleter, Path directory, LongSupplier freeBytes, long pauseMillis)
+            throws IOException {
         this.db = db;
+        this.deleter = deleter;
         this.directory = directory;
+        this.freeBytes = freeBytes;
+        this.pauseMillis = pauseMillis;
         this.saved = new NumberFile(directory.resolve("LIVE"));
         this.options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
@@ -99,7 +112,10 @@ final class Compactor implements Closeable {
 
     private void compactIfDue() throws RocksDBException {
         long tables = tableBytes();
-        long free = directory.toFile().getUsableSpace();
+        long free = freeBytes.getAsLong();
+        // A step needs the space that the steps before it have freed, unless a copy of all tables fits. The rate 0 is
+        // unlimited.
+        deleter.setDeleteRateBytesPerSecond(free >= tables + STEP_BYTES ? Tuning.DELETED_BYTES_PER_SECOND : 0);
         boolean hasRoom = hasRoom(free - (isAutomatic ? 0 : SLACK_BYTES), tables);
         if (hasRoom != isAutomatic && Files.exists(directory)) { // The engine saves a deleted one.
             db.setOptions(MutableColumnFamilyOptions.builder()
@@ -126,9 +142,9 @@ final class Compactor implements Closeable {
         while (!isClosed
                 && seen != writes
                 && excessBytes() < GRACE_BYTES
-                && hasRoom(directory.toFile().getUsableSpace() - STEP_BYTES, liveBytes)) {
+                && hasRoom(freeBytes.getAsLong() - STEP_BYTES, liveBytes)) {
             seen = writes;
-            wait(PAUSE_MILLIS);
+            wait(pauseMillis);
         }
         return liveBytes;
     }
@@ -142,11 +158,14 @@ final class Compactor implements Closeable {
     private void compactAll() {
         try {
             long estimate = awaitPauseOrEndOfGrace();
-            db.compactRange(db.getDefaultColumnFamily(), null, null, options);
+            boolean fits = hasRoom(freeBytes.getAsLong(), estimate); // The disk may have filled up during the wait.
+            if (fits) {
+                db.compactRange(db.getDefaultColumnFamily(), null, null, options);
+            }
             synchronized (this) {
                 if (!isClosed) {
                     running = null;
-                    liveBytes += tableBytes() - levelZeroBytes() - estimate;
+                    liveBytes += fits ? tableBytes() - levelZeroBytes() - estimate : 0;
                     onWritten(List.of());
                 }
             }

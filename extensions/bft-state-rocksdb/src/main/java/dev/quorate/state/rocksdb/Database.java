@@ -15,6 +15,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
@@ -32,6 +33,7 @@ final class Database implements Closeable {
     /** Has the sequence number of a synced write. RocksDB takes a WAL that has lost its end for one that a crash has cut short; this tells them apart. */
     private final NumberFile mark;
 
+    private SstFileManager deleter;
     private RocksDB db;
     private LiveFiles files;
     private Compactor compactor;
@@ -47,9 +49,11 @@ final class Database implements Closeable {
         NumberFile mark = new NumberFile(directory.resolve(SYNCED));
         Database database = new Database(tuning.options(), mark);
         try {
+            database.deleter = Tuning.deleter();
+            database.options.setSstFileManager(database.deleter);
             database.recover(directory, tuning);
             database.files = new LiveFiles(database.db, directory);
-            database.compactor = new Compactor(database.db, directory);
+            database.compactor = new Compactor(database.db, database.deleter, directory);
             database.compactor.start();
             return database;
         } catch (IOException | RocksDBException | RuntimeException e) {
@@ -193,9 +197,11 @@ final class Database implements Closeable {
 
     @Override
     public void close() throws IOException {
+        SstFileManager itsDeleter = deleter;
         RocksDB open = db;
         try (mark;
                 options;
+                itsDeleter;
                 open) {
             if (compactor != null) {
                 compactor.close();

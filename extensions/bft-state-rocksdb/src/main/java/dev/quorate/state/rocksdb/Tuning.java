@@ -34,7 +34,7 @@ final class Tuning implements AutoCloseable {
     private static final long WRITE_STEP_BYTES = MIB / 2;
 
     private static final long DELETE_STEP_BYTES = 2 * MIB;
-    private static final long DELETED_BYTES_PER_SECOND = 256 * MIB;
+    static final long DELETED_BYTES_PER_SECOND = 256 * MIB;
 
     /** Beyond this multiple of the database, files that wait for their deletion go at once. */
     private static final double MOST_TRASH = 3;
@@ -64,14 +64,13 @@ final class Tuning implements AutoCloseable {
     }
 
     /** New options, which the caller closes before this. */
-    Options options() throws RocksDBException {
-        try (SstFileManager deleter =
-                new SstFileManager(Env.getDefault(), null, DELETED_BYTES_PER_SECOND, MOST_TRASH, DELETE_STEP_BYTES)) {
-            return options(true)
-                    .setSstFileManager(deleter) // The options keep their own reference.
-                    .setBytesPerSync(WRITE_STEP_BYTES)
-                    .setStrictBytesPerSync(true);
-        }
+    Options options() {
+        return options(true).setBytesPerSync(WRITE_STEP_BYTES).setStrictBytesPerSync(true);
+    }
+
+    /** What deletes the files of one database. The caller closes it. */
+    static SstFileManager deleter() throws RocksDBException {
+        return new SstFileManager(Env.getDefault(), null, DELETED_BYTES_PER_SECOND, MOST_TRASH, DELETE_STEP_BYTES);
     }
 
     /** New options for reading a damaged database, whose WALs need not be complete. */

@@ -12,6 +12,7 @@ import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,7 +29,7 @@ class CompactorTest {
     Path folder;
 
     /** The key of a node with a value of 1 MiB. */
-    private static Bytes key(long position) {
+    static Bytes key(long position) {
         return Bytes.wrap(ByteBuffer.allocate(1 + NodeId.BYTES)
                 .put((byte) 'n')
                 .putLong(position)
@@ -74,6 +75,20 @@ class CompactorTest {
                 engine.write(List.of(Change.put(key(position), value), Change.delete(key(position - 1))), false);
             }
             eventually().until(() -> mibOnDisk() < 20);
+        }
+    }
+
+    @Test
+    void filesThatWaitedForTheirDeletionAtAStopGoAfterTheNextStart() throws Exception {
+        RocksProvider provider = new RocksProvider();
+        provider.load();
+        provider.open(folder.resolve("map")).close();
+        Path table = Files.write(folder.resolve("map/current/000002.sst.trash"), new byte[3 * MIB]);
+        Path wal = Files.write(folder.resolve("map/current/000003.log.trash"), new byte[3 * MIB]);
+
+        try (StateEngine engine = provider.open(folder.resolve("map"))) {
+            eventually().until(() -> Files.notExists(table) && Files.notExists(wal));
+            engine.inspect();
         }
     }
 
