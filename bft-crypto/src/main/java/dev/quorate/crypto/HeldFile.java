@@ -22,7 +22,7 @@ public final class HeldFile {
     /** Call this just after opening the file. */
     public HeldFile(Path path) throws IOException {
         this.path = path;
-        this.key = keyOf(path);
+        this.key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
     }
 
     public Path path() {
@@ -30,8 +30,14 @@ public final class HeldFile {
     }
 
     public boolean isInPlace() throws IOException {
+        return isInPlace(0);
+    }
+
+    /** Whether it is in place, and has at least that length. */
+    public boolean isInPlace(long length) throws IOException {
         try {
-            return Objects.equals(key, keyOf(path));
+            BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+            return Objects.equals(key, found.fileKey()) && found.size() >= length;
         } catch (NoSuchFileException e) {
             return false;
         }
@@ -52,7 +58,4 @@ public final class HeldFile {
                 + " is lost. Find the job that did this, such as a log clean-up, and keep it out of the store";
     }
 
-    private static Object keyOf(Path path) throws IOException {
-        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-    }
 }

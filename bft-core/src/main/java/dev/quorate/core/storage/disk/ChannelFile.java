@@ -49,6 +49,11 @@ final class ChannelFile implements DiskFile {
                 path, Set.of(CREATE, TRUNCATE_EXISTING, READ, WRITE), PrivateFiles.ownerOnly(path, "rw-------"));
     }
 
+    /** Whether the path still leads to this file, and nobody has cut it short. */
+    synchronized boolean isIntact() throws IOException {
+        return held.isInPlace(length);
+    }
+
     /** If the path no longer leads to this file, puts a durable copy there, and goes on with the copy. */
     synchronized void saveIfDeleted() throws IOException {
         requireLength();

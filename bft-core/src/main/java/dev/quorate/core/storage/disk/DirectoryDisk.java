@@ -127,11 +127,14 @@ public final class DirectoryDisk implements Disk {
     /** An open file is saved under its name again, provided that the directory is still the one that was locked. */
     @Override
     public void requirePresent(String name) throws IOException {
+        ChannelFile file = inUse.get(name);
+        if (file != null && file.isIntact()) {
+            return; // The usual case after a sync. So the directory is the same, too.
+        }
         DirectoryLock held = lock;
         if (held != null) {
             held.requireHeld();
         }
-        ChannelFile file = inUse.get(name);
         if (file == null) {
             directory.getFileSystem().provider().checkAccess(directory.resolve(name));
         } else {
