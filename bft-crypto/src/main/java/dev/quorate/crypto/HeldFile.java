@@ -57,5 +57,4 @@ public final class HeldFile {
                 + " was deleted or replaced while the replica used it. The replica has saved its content again, so nothing"
                 + " is lost. Find the job that did this, such as a log clean-up, and keep it out of the store";
     }
-
 }
