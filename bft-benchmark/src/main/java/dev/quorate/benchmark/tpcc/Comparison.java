@@ -15,6 +15,9 @@ final class Comparison implements AutoCloseable {
     /** Flushes and compactions write many times as much, and idle servers far less. */
     private static final long QUIET_BYTES_PER_SECOND = 1 << 20;
 
+    /** A replica begins a compaction up to four seconds after its last write. */
+    private static final int QUIET_SECONDS = 5;
+
     private static final int MAX_SETTLING_SECONDS = 60;
 
     private static final int WRITTEN_FIELD = 6;
@@ -104,14 +107,13 @@ final class Comparison implements AutoCloseable {
     }
 
     private void settle() throws IOException, InterruptedException {
-        for (int second = 0; second < MAX_SETTLING_SECONDS; second++) {
+        int quietSeconds = 0;
+        for (int second = 0; second < MAX_SETTLING_SECONDS && quietSeconds < QUIET_SECONDS; second++) {
             long before = bytesWritten();
             Thread.sleep(1000);
-            if (bytesWritten() - before < QUIET_BYTES_PER_SECOND) {
-                return;
-            }
+            quietSeconds = bytesWritten() - before < QUIET_BYTES_PER_SECOND ? quietSeconds + 1 : 0;
         }
-        hasSettled = false;
+        hasSettled &= quietSeconds == QUIET_SECONDS;
     }
 
     private long bytesWritten() throws IOException {

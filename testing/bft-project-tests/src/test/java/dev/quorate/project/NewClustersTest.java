@@ -89,6 +89,7 @@ class NewClustersTest {
                         "JavaCommand",
                         "OtherProcess",
                         "Pipes",
+                        "Postgres",
                         "ProofOptions",
                         "ReceiptOption",
                         "RedactJournalCommand",

@@ -10,8 +10,6 @@ final class Shortcut {
     /** Reading this much costs less than waking a thread. Its JSON stays below {@link Memory#SMALL_BYTES}, and so never waits for memory. */
     static final int TINY_BYTES = 1 << 10;
 
-    private static final Runnable NOTHING_TO_WITHDRAW = () -> {};
-
     private final Workers workers;
 
     Shortcut(Workers workers) {
@@ -26,7 +24,7 @@ final class Shortcut {
         synchronized (this) {
             task.run();
         }
-        return NOTHING_TO_WITHDRAW;
+        return () -> {}; // There is nothing to withdraw.
     }
 
     /** Like {@link Workers#submit}, for the task that completes a call's future. */
@@ -38,7 +36,7 @@ final class Shortcut {
             });
         }
         task.run();
-        return NOTHING_TO_WITHDRAW;
+        return () -> {}; // There is nothing to withdraw.
     }
 
     /** If the future completed before {@link #start} has attached the next step, the event loop would run that step on a large result. */

@@ -95,8 +95,9 @@ class GraceTest {
     }
 
     private void endWait() {
-        synchronized (compactor) {
-            compactor.notifyAll();
+        Compactor waiting = compactor;
+        synchronized (waiting) {
+            waiting.notifyAll();
         }
     }
 
