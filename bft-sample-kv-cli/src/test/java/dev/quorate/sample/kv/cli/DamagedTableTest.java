@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class DamagedTableTest {
     /** More than RocksDB's write buffer and than the cache of a replica with this heap, so that reads reach a table. */
-    private static final FilledEntries ENTRIES = new FilledEntries(Experiment.size("kv.test.damage.mib", 64));
+    private static final FilledEntries ENTRIES = new FilledEntries(Experiment.size("kv.test.damage.mib", 160));
 
     private static final String HEAP = "-Xmx256m";
     private static final int CLIENTS = 2;
@@ -90,7 +90,8 @@ class DamagedTableTest {
     }
 
     private static Optional<Path> largestTable(LocalCluster cluster, ReplicaId replica) throws IOException {
-        try (Stream<Path> files = Files.walk(cluster.folder().files().storeDirectory(replica.value()))) {
+        Path store = cluster.folder().files().storeDirectory(replica.value());
+        try (Stream<Path> files = Files.list(store.resolve("map-rocksdb/current"))) {
             return files.filter(file -> file.toString().endsWith(".sst"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()));
         }
