@@ -20,7 +20,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -157,19 +159,40 @@ public final class JsonText {
         }
     }
 
-    /** The one object with few members in a string, as maps, lists, strings, booleans and null. A number becomes its text. Empty for any other text. */
+    /**
+     * Parses a JSON object into maps, lists, strings, booleans and null. A number becomes its text. Returns an empty map unless the text is
+     * exactly one object with at most {@code MAX_MEMBERS} members.
+     */
     public static Map<String, Object> read(String text) {
-        return read(text, number -> number);
+        return read(text, name -> true, number -> number);
+    }
+
+    /** Like {@link #read}, but all other members are null, so that their values need no heap. */
+    public static Map<String, Object> readOnly(String text, Set<String> names) {
+        return read(text, names::contains, number -> number);
     }
 
     /** Like {@link #read}, but a number becomes a {@link Numeral}, so that it differs from a string. */
     public static Map<String, Object> readExactly(String text) {
-        return read(text, Numeral::new);
+        return read(text, name -> true, Numeral::new);
     }
 
-    private static Map<String, Object> read(String text, Function<String, Object> numbers) {
+    private static Map<String, Object> read(String text, Predicate<String> isWanted, Function<String, Object> numbers) {
+        Map<String, Object> members = Untyped.object();
+        long maxTokens = MAX_TOKENS;
         try (JsonParser in = JSON.createParser(unescapeSurrogates(text))) {
-            Map<String, Object> members = in.nextToken() == JsonToken.START_OBJECT ? readObject(in, numbers) : Map.of();
+            boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
+            while (isObject && members.size() <= MAX_MEMBERS && in.nextToken() == JsonToken.FIELD_NAME) {
+                String name = in.currentName();
+                if (isWanted.test(name)) {
+                    members.put(name, readValue(in.nextToken(), in, maxTokens, numbers));
+                } else {
+                    members.put(name, null);
+                    in.nextToken();
+                    long before = in.currentTokenCount();
+                    maxTokens += in.skipChildren().currentTokenCount() - before;
+                }
+            }
             return in.nextToken() == null ? members : Map.of();
         } catch (IOException e) {
             return Map.of();
@@ -187,30 +210,24 @@ public final class JsonText {
                         found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
     }
 
-    private static Map<String, Object> readObject(JsonParser in, Function<String, Object> numbers) throws IOException {
-        Map<String, Object> members = Untyped.object();
-        boolean isOutermost = in.getParsingContext().getParent().inRoot();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            if (isOutermost && members.size() == MAX_MEMBERS) {
-                throw new IOException("too many members");
-            }
-            members.put(in.currentName(), readValue(in.nextToken(), in, numbers));
-        }
-        return members;
-    }
-
-    private static Object readValue(JsonToken first, JsonParser in, Function<String, Object> numbers)
+    private static Object readValue(JsonToken first, JsonParser in, long maxTokens, Function<String, Object> numbers)
             throws IOException {
-        if (in.currentTokenCount() > MAX_TOKENS) {
+        if (in.currentTokenCount() > maxTokens) {
             throw CliException.mistake(
                     "the JSON has too many values for this heap. If it is the right file, raise Java's -Xmx");
         }
         return switch (first) {
-            case START_OBJECT -> readObject(in, numbers);
+            case START_OBJECT -> {
+                Map<String, Object> members = Untyped.object();
+                while (in.nextToken() == JsonToken.FIELD_NAME) {
+                    members.put(in.currentName(), readValue(in.nextToken(), in, maxTokens, numbers));
+                }
+                yield members;
+            }
             case START_ARRAY -> {
                 List<Object> elements = new ArrayList<>();
                 while (in.nextToken() != JsonToken.END_ARRAY) {
-                    elements.add(readValue(in.currentToken(), in, numbers));
+                    elements.add(readValue(in.currentToken(), in, maxTokens, numbers));
                 }
                 yield elements;
             }

@@ -93,7 +93,7 @@ final class ExportFile implements Closeable {
         if ((!beginning.lookingAt() && !beginning.hitEnd()) || end - start > Integer.MAX_VALUE / 2) {
             throw foreign();
         }
-        return JsonText.read(text(end - start));
+        return JsonText.readOnly(text(end - start), Set.of("number"));
     }
 
     private String text(long length) throws IOException {

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,9 @@ final class ExportReader {
     interface Listener {
         void onLine(ExportLine line) throws IOException;
     }
+
+    /** The members that say where a line belongs, and what vouches for it. */
+    private static final Set<String> FRAME = Set.of("number", "cluster", ExportPage.MISSED, ExportPage.RECEIPTS);
 
     private final LineSource lines;
     private final Checker checker;
@@ -116,7 +120,7 @@ final class ExportReader {
         }
         next = number + 1;
         if (head != null) {
-            return parseChained(members, number);
+            return parseChained(format == null ? members() : members, number); // The first head was not known above.
         } else if (page == null && !members.containsKey(ExportPage.RECEIPTS)) {
             if (from == next) { // It would not count as unsigned.
                 throw lines.refused("it stands for no entry, and has no head");
@@ -132,9 +136,10 @@ final class ExportReader {
         return page.meaning(linesOfPage++);
     }
 
+    /** Only a chained line is decoded from its values. Those of an earlier line might not fit in the heap. */
     private Map<String, Object> members() {
         try {
-            return JsonText.read(text);
+            return head == null ? JsonText.readOnly(text, FRAME) : JsonText.read(text);
         } catch (CliException e) {
             throw lines.refused(e.getMessage());
         }

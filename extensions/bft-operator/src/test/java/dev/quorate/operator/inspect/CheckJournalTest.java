@@ -336,6 +336,14 @@ class CheckJournalTest {
                 .contains("line 1", "-Xmx");
     }
 
+    @Test
+    @Tag("long")
+    void theValuesOfAnUnsignedLineNeedNoHeap() throws Exception {
+        List<String> lines = new ArrayList<>(sample());
+        lines.set(0, withoutReceipts(lines.get(0)).replace("}", ",\"result\":[" + "0,".repeat(1_000_000) + "0]}"));
+        checkInSmallHeap(3, Files.write(dir.resolve("wide"), lines));
+    }
+
     private String checkInSmallHeap(int exitCode, Path file) throws Exception {
         Process process = Programs.java(
                         OperatorCommand.class,
