@@ -41,7 +41,7 @@ final class Shell {
         return isOver;
     }
 
-    /** New ones for each line, because they keep the values of their options: the one that is named, or else all. */
+    /** Builds the named command, or all commands if none is named. Each line needs new ones, because they keep their options' values. */
     CommandLine commands(String... name) {
         List<Class<?>> known = KvCommand.COMMANDS.stream()
                 .filter(each -> COMMANDS.contains(Startup.nameOf(each)))

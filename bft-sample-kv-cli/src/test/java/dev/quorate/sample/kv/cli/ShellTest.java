@@ -22,6 +22,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jline.terminal.Terminal;
@@ -109,6 +110,22 @@ class ShellTest {
     void thePromptReadsOnUntilAQuoteCloses() throws Exception {
         assertThat(dialogue("put note \"type\rput k v\rnow\"\rscan\rexit\r"))
                 .isEqualTo("note\ttype\\x0aput k v\\x0anow\n");
+    }
+
+    @Test
+    void anEditOfTheConfigurationIsSeenEvenIfItKeepsTheTimeAndTheLength() throws Exception {
+        CommandLine parent = new CommandLine(new KvCommand())
+                .setOut(new PrintWriter(new StringWriter()))
+                .setErr(new PrintWriter(new StringWriter()));
+        Shell shell = new Shell(folder, 0, new ClientKey.Shared(config, cluster.client(0)), parent);
+        assertThat(shell.run(new ShellWords(new StringReader("size")), true)).isZero();
+
+        Path file = cluster.folder().configFile();
+        FileTime time = Files.getLastModifiedTime(file);
+        Files.writeString(file, Files.readString(file).replace("replicas:", "replicaz:"));
+        Files.setLastModifiedTime(file, time);
+
+        assertThat(shell.run(new ShellWords(new StringReader("size")), true)).isEqualTo(CliException.MISTAKE);
     }
 
     @Test

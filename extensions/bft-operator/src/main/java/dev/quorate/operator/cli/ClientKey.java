@@ -3,10 +3,10 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import java.io.File;
+import dev.quorate.crypto.UserFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,8 +42,8 @@ public final class ClientKey {
         private final ClusterConfig config;
         private final BftClient bft;
 
-        /** The time and the length of the configuration's file when it was last parsed. */
-        private List<Long> stamp = List.of();
+        /** The content of the configuration's file when it was last parsed. */
+        private byte[] content;
 
         private ClusterConfig parsed;
 
@@ -58,11 +58,15 @@ public final class ClientKey {
 
         /** Parsing costs more than a call, so it is repeated only if the file has changed. */
         private ClusterConfig configIn(Path folder, Program program) throws IOException {
-            File file = new ClusterFolder(folder).configFile().toFile();
-            List<Long> current = List.of(file.lastModified(), file.length());
-            if (!current.equals(stamp)) {
+            byte[] current;
+            try {
+                current = UserFiles.read(new ClusterFolder(folder).configFile(), UserFiles.HEAP_SHARE_BYTES);
+            } catch (IOException e) {
+                return program.config(folder); // Its error says what to do.
+            }
+            if (!Arrays.equals(current, content)) {
                 parsed = program.config(folder);
-                stamp = current;
+                content = current;
             }
             return parsed;
         }
