@@ -37,7 +37,7 @@ final class Edit {
         this.budget = budget;
         this.source = source;
         this.at = at;
-        this.key = key;
+        this.key = key.compact(); // Each node would copy a slice.
         this.value = value;
     }
 

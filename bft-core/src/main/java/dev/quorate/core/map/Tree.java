@@ -66,13 +66,14 @@ public final class Tree {
         if (root == null) {
             return Optional.empty();
         }
+        Bytes sought = key.compact(); // Each node would copy a slice.
         Node node = root.follow(source);
-        int entry = node.floor(key);
+        int entry = node.floor(sought);
         while (entry >= 0 && node.level() > Node.LEAF) {
             node = node.child(entry).follow(source);
-            entry = node.floor(key);
+            entry = node.floor(sought);
         }
-        return entry >= 0 && node.hasKey(entry, key) ? Optional.of(node.value(entry, source)) : Optional.empty();
+        return entry >= 0 && node.hasKey(entry, sought) ? Optional.of(node.value(entry, source)) : Optional.empty();
     }
 
     /** See {@link StateMap#range} and {@link Cursor}. */

@@ -87,14 +87,10 @@ public final class ClusterHistory {
     public static ClusterHistory of(ClusterFolder trusted) throws IOException {
         ClusterConfig current = trusted.config();
         KnownEpochs all = KnownEpochs.of(current);
-        if (Files.exists(trusted.configurationsDirectory())) {
-            for (Path file : EpochFile.CONFIGURATION
-                    .list(trusted.configurationsDirectory())
-                    .values()) {
-                ClusterConfig earlier = ClusterConfig.load(file);
-                if (earlier.clusterId().equals(current.clusterId())) {
-                    all.add(earlier);
-                }
+        for (Path file : EpochFile.configurationsIn(trusted)) {
+            ClusterConfig earlier = ClusterConfig.load(file);
+            if (earlier.clusterId().equals(current.clusterId())) {
+                all.add(earlier);
             }
         }
         if (Files.exists(trusted.historyDirectory())) {

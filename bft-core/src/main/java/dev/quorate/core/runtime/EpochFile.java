@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -51,6 +52,14 @@ public enum EpochFile {
         if (this == DECISION || !PrivateFiles.exists(file)) {
             DurableWrite.FOLDER_FILE.replace(file, content.toArray());
         }
+    }
+
+    /** Returns a cluster directory's copies of configurations, the oldest first. */
+    public static List<Path> configurationsIn(ClusterFolder folder) throws IOException {
+        Path directory = folder.configurationsDirectory();
+        return PrivateFiles.exists(directory)
+                ? List.copyOf(CONFIGURATION.list(directory).values())
+                : List.of();
     }
 
     /** Returns the regular files of this kind in a directory, by the number of their epoch. */

@@ -152,8 +152,9 @@ public final class FileStore implements ReplicaStore {
             store.log = LogFiles.open(disk, reading, settings);
             snapshots.discardBelow(new SequenceNumber(reading.log().state.floor()));
             snapshots.tidyUp();
+            // Not part of tidyUp, which also runs while other threads may be writing such files.
             for (String name : disk.list()) {
-                if (name.endsWith(Layout.NEXT)) {
+                if (name.endsWith(Disk.NEXT)) {
                     disk.delete(name);
                 }
             }

@@ -31,10 +31,8 @@ final class Layout {
     static final String LOST_LOG = "lost-log";
 
     static final String JOURNAL = "map-journal";
-    /** Ends the name of a rewritten journal, or of a deleted file's copy, until it is complete. Unlike {@link #ASIDE}, only a start deletes it. */
-    static final String NEXT = ".next";
-
-    static final String NEXT_JOURNAL = JOURNAL + NEXT;
+    /** The journal while it is being rewritten. */
+    static final String NEXT_JOURNAL = JOURNAL + Disk.NEXT;
     /** The journal that was set aside. */
     static final String OLD_JOURNAL = JOURNAL + ".old";
     /** The only subdirectory. A {@link Disk} does not list it. */

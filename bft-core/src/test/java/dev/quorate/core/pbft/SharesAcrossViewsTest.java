@@ -27,6 +27,18 @@ class SharesAcrossViewsTest {
                 .id();
     }
 
+    /** Lets the light client make costly calls until the busy one gets its turn, and counts them. */
+    private int lightCallsBeforeBusy() {
+        int passed = 0;
+        for (RequestId next = propose(); next.client().equals(LIGHT); next = propose()) {
+            pool.offer(backup.request(0, 1, next.number() + 1, "costly"), next.number() - 1);
+            pool.settle(next, next.number());
+            pool.charge(LIGHT, CALL, 0);
+            passed++;
+        }
+        return passed;
+    }
+
     @Test
     void aNewPrimaryDoesNotCollectDebtsFromItsTimeAsABackup() {
         long number = 1;
@@ -42,15 +54,7 @@ class SharesAcrossViewsTest {
 
         pool.startOver();
         pool.offer(backup.request(1, 1, 501, "waits"), 500);
-        int passed = 0;
-        for (RequestId next = propose(); next.client().equals(LIGHT); next = propose()) {
-            pool.offer(backup.request(0, 1, next.number() + 1, "costly"), next.number() - 1);
-            pool.settle(next, next.number());
-            pool.charge(LIGHT, CALL, 0);
-            passed++;
-        }
-
-        assertThat(passed).isLessThan(10);
+        assertThat(lightCallsBeforeBusy()).isLessThan(10);
     }
 
     @Test
@@ -61,15 +65,7 @@ class SharesAcrossViewsTest {
         pool.offer(backup.request(0, 1, 1, "busy"), 0);
         pool.charge(BUSY, report, report);
         pool.offer(backup.request(1, 1, 3, "short"), 2);
-        int passed = 0;
-        for (RequestId next = propose(); next.client().equals(LIGHT); next = propose()) {
-            pool.offer(backup.request(0, 1, next.number() + 1, "busy"), next.number() - 1);
-            pool.settle(next, next.number());
-            pool.charge(LIGHT, CALL, 0);
-            passed++;
-        }
-
-        assertThat(passed).isLessThan(10);
+        assertThat(lightCallsBeforeBusy()).isLessThan(10);
     }
 
     @Test

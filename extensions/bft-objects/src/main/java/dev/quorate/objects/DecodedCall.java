@@ -13,7 +13,6 @@ import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Untyped;
-import dev.quorate.objects.inspect.MethodShapes;
 import dev.quorate.objects.journal.JournalEntry;
 import java.io.IOException;
 import java.util.List;
@@ -71,7 +70,7 @@ public final class DecodedCall {
         this.operation = operation;
         this.value = value;
         this.described = attempt(() -> in.in().readFixed64() == ObjectFormat.DESCRIBED
-                ? MethodShapes.parse(in.in().readString())
+                ? MethodShape.parse(in.in().readString())
                 : null);
         this.method = described.map(MethodShape::name).orElse(name);
         this.arguments =

@@ -61,7 +61,7 @@ final class ChannelFile implements DiskFile {
             return;
         }
         Path path = held.path();
-        Path aside = path.resolveSibling(path.getFileName() + ".next"); // A store may delete *.new at any time.
+        Path aside = path.resolveSibling(path.getFileName() + Disk.NEXT);
         FileChannel copy = create(aside);
         try (FileChannel deleted = channel) {
             channel = copy;

@@ -12,6 +12,9 @@ import java.util.List;
  * deleted ones) by {@link #syncNames}. Everything written survives a process crash.
  */
 public interface Disk {
+    /** The suffix of an unfinished file that the store must not delete while it is open. */
+    String NEXT = ".next";
+
     /** Returns the names of all files, sorted; none if there is no such directory. */
     List<String> list() throws IOException;
 

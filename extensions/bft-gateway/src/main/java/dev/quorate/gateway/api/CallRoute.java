@@ -93,7 +93,6 @@ final class CallRoute {
                 call.isReadOnly() ? Route.Kind.READ : Route.Kind.WRITE,
                 at,
                 operation,
-                List.of(),
                 call.isPlain(),
                 request -> answer(request, withReceipt));
     }

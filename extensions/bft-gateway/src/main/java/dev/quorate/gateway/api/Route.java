@@ -15,7 +15,6 @@ import java.util.function.Supplier;
  * One path of a gateway.
  *
  * @param operation its description in OpenAPI
- * @param queryNames the parameters that this description allows in the query
  * @param isPlain see {@link Api.Call#isPlain}
  * @param handler runs code of the service. Throws only before it has sent anything to the cluster. Cancelling its future withdraws what still waits
  */
@@ -23,7 +22,6 @@ public record Route(
         Kind kind,
         String path,
         ObjectNode operation,
-        List<String> queryNames,
         boolean isPlain,
         Function<Request, CompletableFuture<Reply>> handler) {
     /** What a route does. Only a write changes anything. */
@@ -36,9 +34,8 @@ public record Route(
         WATCH
     }
 
-    /** @param operation has all its parameters already */
     Route(Kind kind, String path, ObjectNode operation, Function<Request, CompletableFuture<Reply>> handler) {
-        this(kind, path, operation, List.copyOf(OpenApi.queryOf(operation)), false, handler);
+        this(kind, path, operation, false, handler);
     }
 
     /** The route's HTTP method. */
@@ -94,6 +91,7 @@ public record Route(
         try {
             // A misspelled parameter would otherwise select all keys.
             for (String name : request.query().keySet()) {
+                List<String> queryNames = OpenApi.queryOf(operation);
                 if (!queryNames.contains(name)) {
                     throw new Mistake("Remove '" + name + "' from the query. This path takes " + queryNames);
                 }

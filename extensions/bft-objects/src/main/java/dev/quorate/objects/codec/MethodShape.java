@@ -1,7 +1,10 @@
 package dev.quorate.objects.codec;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -11,9 +14,21 @@ import java.util.stream.Collectors;
  * @param result empty if it returns nothing
  */
 public record MethodShape(String name, List<Shape> parameters, Optional<Shape> result) {
+    /** Bounds the cache, because descriptions may come from a hostile client, or from a forged file. */
+    private static final int MAX_KEPT = 64;
+
+    private static final int MAX_KEPT_CHARS = 2048;
+
+    /** A journal repeats a few descriptions in all its entries. */
+    private static final Map<String, MethodShape> KEPT = new ConcurrentHashMap<>();
+
     /** Throws an {@link UnfitException} if the text describes no method. */
     public static MethodShape parse(String text) {
-        return new ShapeParser(text).method();
+        if (KEPT.size() > MAX_KEPT) {
+            KEPT.clear();
+        }
+        Function<String, MethodShape> parser = any -> new ShapeParser(text).method();
+        return text.length() > MAX_KEPT_CHARS ? parser.apply(text) : KEPT.computeIfAbsent(text, parser);
     }
 
     /** This shape without the constants of enums, as in a call. */

@@ -34,7 +34,7 @@ final class ShapeParser {
         }
         Optional<Shape> result = skip(" ") ? Optional.of(shape(0)) : Optional.empty();
         require(at == text.length());
-        return new MethodShape(type + "." + method, parameters, result);
+        return new MethodShape(type + "." + method, List.copyOf(parameters), result);
     }
 
     Shape whole() {

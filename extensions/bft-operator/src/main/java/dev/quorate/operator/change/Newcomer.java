@@ -21,8 +21,6 @@ import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -116,12 +114,8 @@ final class Newcomer {
 
     /** Clients that have pinned no key would take the newcomer for the removed replica whose number it has. */
     private static int highestFormerNumber(ClusterFolder folder, ClusterConfig inForce) throws IOException {
-        Path directory = folder.configurationsDirectory();
-        Collection<Path> files = Files.exists(directory)
-                ? EpochFile.CONFIGURATION.list(directory).values()
-                : List.of();
         int highest = 0;
-        for (Path file : files) {
+        for (Path file : EpochFile.configurationsIn(folder)) {
             try {
                 ClusterConfig former = ClusterConfig.load(file);
                 highest = former.clusterId().equals(inForce.clusterId())

@@ -72,12 +72,7 @@ record UsigDirectory(ClusterFolder folder, OptionalInt number) {
     }
 
     private Optional<ClusterConfig> lastConfigWithIt() throws IOException {
-        List<Path> files = new ArrayList<>();
-        if (PrivateFiles.exists(folder.configurationsDirectory())) {
-            files.addAll(EpochFile.CONFIGURATION
-                    .list(folder.configurationsDirectory())
-                    .values());
-        }
+        List<Path> files = new ArrayList<>(EpochFile.configurationsIn(folder));
         if (PrivateFiles.exists(folder.configFile())) {
             files.add(folder.configFile());
         }

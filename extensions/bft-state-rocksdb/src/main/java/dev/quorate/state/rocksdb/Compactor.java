@@ -123,7 +123,7 @@ final class Compactor implements Closeable {
                     .build());
             isAutomatic = hasRoom;
         }
-        if (running == null && excessBytes() > 0 && hasRoom(free, liveBytes)) {
+        if (running == null && excessBytes(tables) > 0 && hasRoom(free, liveBytes)) {
             running = new Thread(this::compactAll, "quorate-compaction");
             running.setDaemon(true);
             running.start();
@@ -131,8 +131,8 @@ final class Compactor implements Closeable {
     }
 
     /** How far the files exceed their bound. The WAL is no larger than the write buffers. */
-    private double excessBytes() throws RocksDBException {
-        long stored = tableBytes() + db.getLongProperty("rocksdb.cur-size-all-mem-tables");
+    private double excessBytes(long tables) throws RocksDBException {
+        long stored = tables + db.getLongProperty("rocksdb.cur-size-all-mem-tables");
         return stored - MOST_PER_LIVE_BYTE * liveBytes - SLACK_BYTES;
     }
 
@@ -141,7 +141,7 @@ final class Compactor implements Closeable {
         long seen = -1;
         while (!isClosed
                 && seen != writes
-                && excessBytes() < GRACE_BYTES
+                && excessBytes(tableBytes()) < GRACE_BYTES
                 && hasRoom(freeBytes.getAsLong() - STEP_BYTES, liveBytes)) {
             seen = writes;
             wait(pauseMillis);
@@ -154,7 +154,10 @@ final class Compactor implements Closeable {
         return free >= kept || (free >= STEP_BYTES && free >= STEP_BYTES + levelZeroBytes());
     }
 
-    /** What it leaves below level 0 is the true number of the live bytes at its beginning. */
+    /**
+     * Compacts all tables, and corrects the estimate of the live bytes. Afterwards, the tables below level 0 hold exactly the records
+     * that were live when the compaction began, so their size replaces the estimate of that moment.
+     */
     private void compactAll() {
         try {
             long estimate = awaitPauseOrEndOfGrace();
