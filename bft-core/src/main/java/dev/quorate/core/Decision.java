@@ -229,6 +229,11 @@ public final class Decision {
         return state;
     }
 
+    /** See {@link SignedChange#requireCanonical(ClusterConfig)}. For internal use only. */
+    public void requireCanonical(ClusterConfig inForce) {
+        SignedChange.requireCanonical(configuration, inForce);
+    }
+
     /** Whether it is in version 2. */
     boolean endsEveryCall() {
         return endsEveryCall;

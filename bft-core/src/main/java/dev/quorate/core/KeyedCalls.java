@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.message.Origin;
-import dev.quorate.core.service.KeySupport;
+import dev.quorate.core.service.KeyProbe;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayOutputStream;
@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
-import org.slf4j.LoggerFactory;
 
 /**
  * Adds support for idempotency keys ({@link CallKey}) to a {@link MapService}, storing the outcomes in the service's map.
@@ -119,16 +118,10 @@ public final class KeyedCalls {
      * example.
      */
     public static Operation withoutKey(Operation operation) {
-        return request(operation)
+        return KeyedFormat.request(operation)
                 .flatMap(KeyedFormat.Request::call)
                 .map(operation::withBytes)
                 .orElse(operation);
-    }
-
-    private static Optional<KeyedFormat.Request> request(Operation operation) {
-        return operation.rules().has(Versions.Feature.KEYED_CALLS)
-                ? KeyedFormat.request(operation.bytes())
-                : Optional.empty();
     }
 
     /** Executes an operation, unless its key already has an outcome. Operations without a key are passed through. */
@@ -141,7 +134,7 @@ public final class KeyedCalls {
      * there are.
      */
     byte[] refuse(Operation operation, OperationRefusedException refusal) throws Exception {
-        if (refusal instanceof KeySupport.Probe) {
+        if (refusal instanceof KeyProbe) {
             return new byte[0];
         } else if (!hasKey(operation)) {
             throw refusal;
@@ -154,32 +147,22 @@ public final class KeyedCalls {
                 id -> Long.MAX_VALUE);
     }
 
-    static void warnOfLostOutcome(Operation refused, OperationRefusedException refusal) {
-        if (hasKey(refused) && !(refusal instanceof KeySupport.Probe)) {
-            LoggerFactory.getLogger(KeyedCalls.class)
-                    .warn(
-                            "The refused call of {} at {} has an idempotency key, but the service stores no outcome, so a retry may run it. A wrapper must forward answerRefused",
-                            refused.client(),
-                            refused.sequenceNumber());
-        }
-    }
-
     /** Refuses a keyed call, or a question for an outcome, where nothing would take the key off. For internal use only. */
     public static void requireNoKey(Operation operation) throws OperationRefusedException {
         if (operation.rules().has(Versions.Feature.CHECKED_KEYS)
                 && !operation.isTimer()
-                && request(operation).isPresent()) {
+                && KeyedFormat.request(operation).isPresent()) {
             throw new OperationRefusedException(UNSUPPORTED);
         }
     }
 
     /** Returns whether {@link #withoutKey} would remove a key from this operation. */
     public static boolean hasKey(Operation operation) {
-        return request(operation).flatMap(KeyedFormat.Request::call).isPresent();
+        return KeyedFormat.request(operation).flatMap(KeyedFormat.Request::call).isPresent();
     }
 
     private byte[] execute(Operation operation, Execution execution, ToLongFunction<Bytes> roomOf) throws Exception {
-        Optional<KeyedFormat.Request> request = request(operation);
+        Optional<KeyedFormat.Request> request = KeyedFormat.request(operation);
         advanceClock(
                 operation,
                 request.isPresent()
@@ -272,7 +255,7 @@ public final class KeyedCalls {
     }
 
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
-        byte[] outcome = KeyedFormat.encode(outcomeOf(call, kind, value));
+        byte[] outcome = OutcomeFormat.encode(outcomeOf(call, kind, value));
         ByteArrayOutputStream kept = new ByteArrayOutputStream();
         kept.writeBytes(normalDigest(call).toArray());
         if (call.needsReceipt()) {
@@ -326,7 +309,7 @@ public final class KeyedCalls {
         if (call.needsReceipt() && origin.isEmpty()) {
             throw new OperationRefusedException(NO_RECEIPT);
         }
-        CallKey.Outcome first = KeyedFormat.answer(outcomeIn(kept)).orElseThrow();
+        CallKey.Outcome first = OutcomeFormat.answer(outcomeIn(kept)).orElseThrow();
         return switch (first.kind()) {
             case RETURNED -> first.value().toArray();
             case REFUSED -> throw new OperationRefusedException(first.value().toArray());

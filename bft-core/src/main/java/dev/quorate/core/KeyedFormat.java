@@ -1,12 +1,11 @@
 package dev.quorate.core;
 
+import dev.quorate.core.service.KeyProbe;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The bytes of keyed calls. Numbers are big-endian, and their sizes are in parentheses.
@@ -14,8 +13,7 @@ import java.util.Optional;
  * <pre>
  * call       mark (16), 1, SHA-256 of the key (32), the operation
  * question   mark (16), 2, SHA-256 of the key (32)
- * answer     nothing, or an outcome
- * outcome    agreed time in ms (8), kind (1), length (1) and name of the method, the value
+ * answer     nothing, or an {@linkplain OutcomeFormat outcome}
  * </pre>
  */
 final class KeyedFormat {
@@ -25,14 +23,6 @@ final class KeyedFormat {
     private static final byte CALL = 1;
     private static final byte QUESTION = 2;
     private static final int HEADER_BYTES = MARK.length() + 1 + Digest.LENGTH;
-    private static final int LONGEST_METHOD = 255;
-
-    /** In the order of their codes. */
-    private static final List<CallKey.Outcome.Kind> KINDS = List.of(
-            CallKey.Outcome.Kind.RETURNED,
-            CallKey.Outcome.Kind.REFUSED,
-            CallKey.Outcome.Kind.FAILED,
-            CallKey.Outcome.Kind.TOO_LARGE);
 
     /** @param call empty for a question */
     record Request(Bytes key, Optional<Bytes> call) {}
@@ -71,31 +61,19 @@ final class KeyedFormat {
         };
     }
 
-    static byte[] encode(CallKey.Outcome outcome) {
-        byte[] method = outcome.method().getBytes(StandardCharsets.UTF_8);
-        int length = Math.min(method.length, LONGEST_METHOD);
-        return ByteBuffer.allocate(Long.BYTES + 2 + length + outcome.value().length())
-                .putLong(outcome.time().toEpochMilli())
-                .put((byte) KINDS.indexOf(outcome.kind()))
-                .put((byte) length)
-                .put(method, 0, length)
-                .put(outcome.value().unsafeBuffer())
-                .array();
+    /** Also empty below the level that has keys. */
+    static Optional<Request> request(Operation operation) {
+        return operation.rules().has(Versions.Feature.KEYED_CALLS) ? request(operation.bytes()) : Optional.empty();
     }
 
-    static Optional<CallKey.Outcome> answer(byte[] answer) {
-        if (answer.length == 0) {
-            return Optional.empty();
+    /** Not in {@link KeyedCalls}: the protocols know {@link ReplicatedService}, and must not reach clients and stores through it. */
+    static void warnOfLostOutcome(Operation refused, OperationRefusedException refusal) {
+        if (request(refused).flatMap(Request::call).isPresent() && !(refusal instanceof KeyProbe)) {
+            LoggerFactory.getLogger("dev.quorate.core.KeyedCalls")
+                    .warn(
+                            "The refused call of {} at {} has an idempotency key, but the service stores no outcome, so a retry may run it. A wrapper must forward answerRefused",
+                            refused.client(),
+                            refused.sequenceNumber());
         }
-        ByteBuffer in = ByteBuffer.wrap(answer);
-        Instant time = Instant.ofEpochMilli(in.getLong());
-        CallKey.Outcome.Kind kind = KINDS.get(in.get());
-        byte[] method = new byte[Byte.toUnsignedInt(in.get())];
-        in.get(method);
-        return Optional.of(new CallKey.Outcome(
-                new String(method, StandardCharsets.UTF_8),
-                time,
-                kind,
-                Bytes.wrap(answer, in.position(), in.remaining())));
     }
 }

@@ -127,7 +127,7 @@ public interface ReplicatedService {
      * @param refusal the exception to throw, unless the call's key has another outcome
      */
     default byte[] answerRefused(Operation operation, OperationRefusedException refusal) throws Exception {
-        KeyedCalls.warnOfLostOutcome(operation, refusal);
+        KeyedFormat.warnOfLostOutcome(operation, refusal);
         throw refusal;
     }
 }

@@ -324,11 +324,14 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     }
 
     /**
-     * Throws a {@link ConfigException} unless the configuration in this reconfiguration or decision has a text that
+     * Throws a {@link ConfigException} unless the configuration in this reconfiguration has a text that
      * Quorate writes. What a signer is shown then cannot depend on a parser. For internal use only.
      */
     public void requireCanonical(ClusterConfig inForce) {
-        Bytes text = Decision.in(this).map(Decision::configuration).orElse(configuration);
+        requireCanonical(configuration, inForce);
+    }
+
+    static void requireCanonical(Bytes text, ClusterConfig inForce) {
         ClusterConfig next = NextConfigurations.parse(text);
         if (!text.equals(textOf(inForce, next)) && !text.equals(canonicalText(inForce, next))) {
             throw new ConfigException(

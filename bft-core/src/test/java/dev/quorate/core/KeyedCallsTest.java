@@ -69,7 +69,7 @@ class KeyedCallsTest {
     }
 
     private Optional<CallKey.Outcome> outcome(String key) throws Exception {
-        return KeyedFormat.answer(execute(0, KeyedFormat.question(Digest.sha256(key.getBytes(UTF_8)))));
+        return OutcomeFormat.answer(execute(0, KeyedFormat.question(Digest.sha256(key.getBytes(UTF_8)))));
     }
 
     private void useLevel(int level) {

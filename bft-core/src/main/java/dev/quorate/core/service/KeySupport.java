@@ -10,15 +10,6 @@ import dev.quorate.core.wrapper.ServiceWrapper;
 
 /** Keeps idempotency keys from a service that would take them for a part of the operation. */
 public final class KeySupport {
-    /** Not a real refusal. Only {@link KeyedCalls} answers it with a result. */
-    public static final class Probe extends OperationRefusedException {
-        private static final long serialVersionUID = 1;
-
-        private Probe() {
-            super("This only asks whether the service supports idempotency keys");
-        }
-    }
-
     private KeySupport() {}
 
     /** Refuses an operation with a key, unless the service supports keys. */
@@ -42,7 +33,7 @@ public final class KeySupport {
      */
     private static boolean hidesKeyedCalls(ReplicatedService service, Operation operation) {
         try {
-            service.answerRefused(operation, new Probe());
+            service.answerRefused(operation, new KeyProbe());
             return true;
         } catch (Exception e) {
             return false;

@@ -22,8 +22,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.storage.FileStore;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collection;
@@ -216,7 +220,8 @@ class ArchitectureTest {
             Map.entry("MapService -> map.ServiceMap", "it holds the map, also outside a replica"),
             Map.entry("MapService -> service.Constants", "it tells whether a watch rule can read fields"),
             Map.entry("KeyedCalls -> map.ServiceMap", "outcomes are written beside the call, which may be undone"),
-            Map.entry("KeyedCalls -> service.KeySupport$Probe", "it tells the replica that keys are supported"),
+            Map.entry("KeyedCalls -> service.KeyProbe", "it tells the replica that keys are supported"),
+            Map.entry("KeyedFormat -> service.KeyProbe", "that question loses no outcome"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),
             Map.entry("SignedChange -> proof.Excerpt", "receipts quote the last line of a change"),
             Map.entry("CallKey -> runtime.Fates", "an earlier attempt may have run"),
@@ -260,6 +265,16 @@ class ArchitectureTest {
         known.removeIf(dependency -> dependency.contains(" -> receipt."));
         assertThat(known).containsExactlyInAnyOrderElementsOf(KNOWN_BELOW.keySet());
     }
+
+    @ArchTest
+    static final ArchRule PROTOCOLS_REACH_NO_STORE_CLIENT_OR_BACKUP = noClasses()
+            .that()
+            .resideInAnyPackage(CORE + ".pbft..", CORE + ".minbft..", SMR + "..")
+            .should()
+            .transitivelyDependOnClassesThat(
+                    belongToAnyOf(FileStore.class, ClusterFolder.class, BftClient.class, ServiceRunner.class)
+                            .or(resideInAnyPackage(CORE + ".backup..", CORE + ".client..")))
+            .because("whoever reads a protocol need not read them");
 
     @ArchTest
     static final ArchRule MESSAGES_KNOW_NO_FORMAT = noClasses()

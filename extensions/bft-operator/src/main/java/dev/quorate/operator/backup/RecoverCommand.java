@@ -337,7 +337,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!consent.accepted().containsAll(changes.positions())) {
             throw ChangesOption.missing(changes);
         }
-        decision.signed().requireCanonical(inForce);
+        decision.requireCanonical(inForce);
         SignedChange own = decision.signed().signedBy(inForce, new ClusterFolder(path).signers(inForce));
         Decision signed = decision.with(own);
         // Each administrator's file has another name, so that all fit into one directory.

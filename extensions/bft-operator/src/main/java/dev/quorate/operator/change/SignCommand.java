@@ -89,7 +89,7 @@ public final class SignCommand implements Callable<Integer> {
         decided.ifPresent(decision -> waiting.requireGenuine(change, inForce));
         ClusterConfig next = decided.map(decision -> ChangeFile.describe(decision, inForce, out))
                 .orElseGet(() -> describe(waiting.next(change, inForce), inForce, out));
-        change.requireCanonical(inForce);
+        decided.ifPresentOrElse(decision -> decision.requireCanonical(inForce), () -> change.requireCanonical(inForce));
         new Enrolments(path).reportChange(spec, inForce, next, force.isSet() || dryRun);
         if (dryRun) {
             return 0;
