@@ -102,7 +102,7 @@ final class RestoredFolder {
         for (int number : replicas) {
             ReplicaInfo replica = ClusterFolder.replica(config, number);
             if (copy(replica.key(), folder.replicaKey(replica.number()))) {
-                folder.neverStarted(replica.number());
+                folder.markAsNew(replica.number());
                 PrivateFiles.giveToFolderOwner(folder.usigDirectory(replica.number()));
             }
         }

@@ -90,7 +90,7 @@ class FoundingTest {
     @Test
     void aJoinThatWasInterruptedIsCompleted() throws IOException {
         Fingerprint agreed = Founding.of(cards).write(beta.path());
-        folder.neverStarted(1);
+        folder.markAsNew(1);
         Files.move(beta.unnumberedUsig(), folder.usigDirectory(1));
         Files.move(beta.unnumberedKey(Role.REPLICA), folder.replicaKey(1));
 

@@ -55,7 +55,7 @@ class ChangingClusterTest {
     @Test
     void aReplicaJoinsAndAnotherOneLeaves() throws Exception {
         PublicKey key = ClusterFolder.newKey(folder.replicaKey(4));
-        folder.neverStarted(4);
+        folder.markAsNew(4);
         ClusterConfig five = cluster.change(change -> change.addReplica("127.0.0.1", Ports.next(), key));
         Replica newcomer = cluster.start(4);
         load.awaitMore(50);

@@ -96,12 +96,12 @@ public class MinBftParts extends CommonParts {
     // --- new views
 
     /** The number of replicas that a NEW-VIEW names. For each committed batch, at least one of them has voted. */
-    public int left(QuorumSystem quorums) {
+    public int viewChangeQuorum(QuorumSystem quorums) {
         return quorums.certificate();
     }
 
     /** The number of matching ACCEPTs needed to begin a view. At least one of them comes from a correct replica. */
-    public int accepting(QuorumSystem quorums) {
+    public int acceptQuorum(QuorumSystem quorums) {
         return quorums.weak();
     }
 

@@ -43,8 +43,8 @@ public final class MinBftRules implements MessageRules {
         QuorumSystem quorums = parts.quorums(config);
         this.parts = parts;
         this.n = config.n();
-        this.left = parts.left(quorums);
-        this.accepting = parts.accepting(quorums);
+        this.left = parts.viewChangeQuorum(quorums);
+        this.accepting = parts.acceptQuorum(quorums);
         this.certificates = new CertificateRules(config, quorums.certificate());
     }
 

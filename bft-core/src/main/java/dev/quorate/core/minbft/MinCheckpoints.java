@@ -39,7 +39,7 @@ final class MinCheckpoints extends Checkpoints {
     }
 
     /** To be called once. {@code positionsAfter} gives the starts for a replica that has the state at a checkpoint. */
-    void set(Function<SequenceNumber, List<StreamPosition>> positionsAfter) {
+    void connect(Function<SequenceNumber, List<StreamPosition>> positionsAfter) {
         positions = positionsAfter;
     }
 

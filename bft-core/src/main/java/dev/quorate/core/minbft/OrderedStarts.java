@@ -60,7 +60,7 @@ final class OrderedStarts {
         this.oldCopy = oldCopy;
         this.begin = parts.epochEnd.begin().sequenceNumber();
         this.repeating = new BackOff(Retransmission.idleTicks(parts.limits));
-        checkpoints.set(streams::positionsAfter);
+        checkpoints.connect(streams::positionsAfter);
     }
 
     /** Depends only on replicated state, so the primary orders any certificate that a correct backup is waiting for. */
@@ -147,7 +147,7 @@ final class OrderedStarts {
         if ((isNew || hasMoved || parts.synchronizer.suspectsAlone()) && repeating.isDue(isNew)) {
             parts.effects.add(new Effect.Broadcast(seal(oldest)));
         }
-        parts.judge.onWaited(ticks, "the starts of the streams");
+        parts.monitor.onWaited(ticks, "the starts of the streams");
     }
 
     // --- all replicas

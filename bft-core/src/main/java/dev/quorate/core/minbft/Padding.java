@@ -42,7 +42,7 @@ final class Padding {
     private record Stall(SequenceNumber executed, long since, long until) {}
 
     private final ReplicaParts parts;
-    private final PositionLog<MinBftSlot> log;
+    private final PositionLog<Slot> log;
     private final Stream own;
     private final long bytesPerTick;
     private final long bytesPerIdleTick;
@@ -60,7 +60,7 @@ final class Padding {
 
     private long idleTicks;
 
-    Padding(ReplicaParts parts, PositionLog<MinBftSlot> log, Stream own) {
+    Padding(ReplicaParts parts, PositionLog<Slot> log, Stream own) {
         this.parts = parts;
         this.log = log;
         this.own = own;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /** After a restart, handles all stored messages again, including this replica's own: rule 12 of docs/internals/minbft.md. */
-record Restart(ReplicaParts parts, Streams streams, ViewChanges viewChanges, StoreGaps gaps) {
+record Restart(ReplicaParts parts, Streams streams, ViewChangeHandler viewChanges, StoreGaps gaps) {
     void replay(Epoch epoch, Event.Recovered memory) {
         List<Verified<? extends Message>> records = memory.records();
         viewChanges.recall(records, gaps);
@@ -24,15 +24,15 @@ record Restart(ReplicaParts parts, Streams streams, ViewChanges viewChanges, Sto
         // A replica votes only in an active view, so this keeps it silent during the replay.
         parts.synchronizer.resume(View.ZERO, false);
         // Sort by counter, because rewritten messages follow newer ones in the store.
-        List<Verified<ReplicaMessage>> said = records.stream()
+        List<Verified<ReplicaMessage>> certified = records.stream()
                 .filter(record -> MinMessages.isOfStream(record.message()))
                 .map(record -> record.as(ReplicaMessage.class))
                 .sorted(Comparator.comparingLong(record -> record.ui().place()))
                 .toList();
-        said.forEach(streams::recover);
+        certified.forEach(streams::recover);
         streams.endRecovery();
         // A replica without the state handles its own messages later, but they bind it now.
-        View view = said.stream()
+        View view = certified.stream()
                 .map(Verified::message)
                 .filter(message -> message.replica().equals(parts.self))
                 .map(MinMessages::viewOf)

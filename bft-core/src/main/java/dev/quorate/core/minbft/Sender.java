@@ -151,15 +151,15 @@ final class Sender {
     // --- state changes
 
     /** Updates the sender's state with a handled message that counts. */
-    void note(ReplicaMessage said, long counter, Optional<Beginning> beginning) {
-        if (said instanceof MinViewChange viewChange) {
+    void note(ReplicaMessage message, long counter, Optional<Beginning> beginning) {
+        if (message instanceof MinViewChange viewChange) {
             goTo(viewChange.view(), true);
-        } else if (said instanceof MinNewView begun) {
+        } else if (message instanceof MinNewView begun) {
             newView = Optional.of(begun);
             newViewCounter = counter;
         } else {
-            SequenceNumber at = MinMessages.positionOf(said).orElseThrow();
-            if (said instanceof MinPrepare prepare) {
+            SequenceNumber at = MinMessages.positionOf(message).orElseThrow();
+            if (message instanceof MinPrepare prepare) {
                 proposed = prepare.header();
                 demanded = beginning.map(Beginning::high).orElse(SequenceNumber.ZERO);
             } else {

@@ -126,8 +126,9 @@ final class Stream {
 
     /** The batch of a PREPARE that waits for its turn, perhaps behind a gap. */
     Optional<Batch> waitingBatch(Digest digest) {
-        for (Verified<? extends ReplicaMessage> said : waiting.all()) {
-            if (said.message() instanceof MinPrepare prepare && prepare.digest().equals(digest)) {
+        for (Verified<? extends ReplicaMessage> certified : waiting.all()) {
+            if (certified.message() instanceof MinPrepare prepare
+                    && prepare.digest().equals(digest)) {
                 return prepare.batch();
             }
         }
@@ -147,31 +148,32 @@ final class Stream {
     }
 
     /** Whether there is room for the next message. If not, it waits. Messages of correct replicas always fit in the end. */
-    boolean hasCapacityFor(Verified<? extends ReplicaMessage> said, boolean counts, Optional<Beginning> beginning) {
+    boolean hasCapacityFor(
+            Verified<? extends ReplicaMessage> certified, boolean counts, Optional<Beginning> beginning) {
         if (isOwn) {
             return true;
         } else if (!counts) {
-            return capacity.hasCapacityForIgnored(said);
+            return capacity.hasCapacityForIgnored(certified);
         }
         // Batches that the beginning demands are exempt, because the primary has to propose them.
-        return !(said.message() instanceof MinPrepare prepare)
+        return !(certified.message() instanceof MinPrepare prepare)
                 || !prepare.sequenceNumber().isAfter(beginning.orElseThrow().high())
                 || capacity.hasCapacityFor(prepare);
     }
 
     /** Charges a handled message to the stream's quotas. */
-    private void weigh(long counter, Verified<? extends ReplicaMessage> said) {
-        paddingBytes += idle.contains(counter) ? StreamCapacity.weight(said) : 0;
-        if (idle.contains(counter) || sender.isSettled(said.message())) {
-            capacity.addIgnored(said);
-        } else if (said.message() instanceof MinPrepare prepare && sender.hasChosen(prepare)) {
+    private void weigh(long counter, Verified<? extends ReplicaMessage> certified) {
+        paddingBytes += idle.contains(counter) ? StreamCapacity.weight(certified) : 0;
+        if (idle.contains(counter) || sender.isSettled(certified.message())) {
+            capacity.addIgnored(certified);
+        } else if (certified.message() instanceof MinPrepare prepare && sender.hasChosen(prepare)) {
             capacity.add(prepare);
         }
     }
 
     /** Replaces each message by the part of it that is still needed. */
     void shrink(UnaryOperator<Verified<? extends ReplicaMessage>> needed) {
-        log.replaceAll((counter, said) -> needed.apply(said));
+        log.replaceAll((counter, certified) -> needed.apply(certified));
         waiting.shrink(needed);
         weighAgain();
     }
@@ -207,8 +209,8 @@ final class Stream {
      * {@code isNeeded}, because the other replicas must read that far.
      */
     void relyOn(Predicate<ReplicaMessage> isNeeded) {
-        log.tailMap(reliedOn, false).forEach((counter, said) -> {
-            if (!idle.contains(counter) && isNeeded.test(said.message())) {
+        log.tailMap(reliedOn, false).forEach((counter, certified) -> {
+            if (!idle.contains(counter) && isNeeded.test(certified.message())) {
                 reliedOn = counter;
             }
         });
@@ -226,8 +228,8 @@ final class Stream {
     /** The bytes of the batches here for which the sender of another stream has not voted. */
     long bytesUnknownTo(Stream other) {
         NavigableMap<Long, Verified<? extends ReplicaMessage>> unknown = new TreeMap<>(log);
-        for (Verified<? extends ReplicaMessage> said : other.log.values()) {
-            if (said.message() instanceof MinCommit vote
+        for (Verified<? extends ReplicaMessage> certified : other.log.values()) {
+            if (certified.message() instanceof MinCommit vote
                     && vote.prepare().replica().equals(of)) {
                 unknown.remove(vote.prepareUi().place());
             }
@@ -241,19 +243,21 @@ final class Stream {
 
     private static long batchBytes(Map<Long, Verified<? extends ReplicaMessage>> messages) {
         return messages.values().stream()
-                .mapToLong(said -> said.envelope().body().length())
+                .mapToLong(certified -> certified.envelope().body().length())
                 .sum();
     }
 
     /** The highest view of any message whose turn has come, even if it waits or does not count. */
     View shownView() {
-        return ofShownView.map(said -> MinMessages.viewOf(said.message())).orElse(View.ZERO);
+        return ofShownView
+                .map(certified -> MinMessages.viewOf(certified.message()))
+                .orElse(View.ZERO);
     }
 
     /** The votes that count, for positions above {@code low}. */
     List<Vote> votesAfter(SequenceNumber low) {
         List<Vote> votes = new ArrayList<>();
-        log.forEach((counter, said) -> Vote.in(said.message(), counter)
+        log.forEach((counter, certified) -> Vote.in(certified.message(), counter)
                 .filter(vote -> !idle.contains(counter)
                         && vote.prepare().sequenceNumber().isAfter(low))
                 .ifPresent(votes::add));
@@ -294,9 +298,9 @@ final class Stream {
         start = position.counter();
         capacity.shrink();
         NavigableMap<Long, Verified<? extends ReplicaMessage>> forgotten = log.headMap(start, false);
-        forgotten.forEach((counter, said) -> {
+        forgotten.forEach((counter, certified) -> {
             if (!idle.remove(counter)) {
-                leftBeforeStart = leftBy(said).or(() -> leftBeforeStart);
+                leftBeforeStart = leftBy(certified).or(() -> leftBeforeStart);
             }
         });
         forgotten.clear();
@@ -326,9 +330,9 @@ final class Stream {
         return new StreamPosition(next, left);
     }
 
-    private static Optional<StreamPosition.Left> leftBy(Verified<? extends ReplicaMessage> said) {
-        return said.message() instanceof MinViewChange viewChange
-                ? Optional.of(new StreamPosition.Left(viewChange.view(), said.ui()))
+    private static Optional<StreamPosition.Left> leftBy(Verified<? extends ReplicaMessage> certified) {
+        return certified.message() instanceof MinViewChange viewChange
+                ? Optional.of(new StreamPosition.Left(viewChange.view(), certified.ui()))
                 : Optional.empty();
     }
 }

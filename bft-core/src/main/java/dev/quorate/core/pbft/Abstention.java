@@ -6,13 +6,13 @@ import dev.quorate.core.smr.Suspicion;
 import java.util.Optional;
 
 /**
- * What a replica in {@link Doubt} leaves out: as a backup its PREPAREs, and as the primary its proposals. It still commits, executes and
+ * What a replica in {@link AbstentionRange} leaves out: as a backup its PREPAREs, and as the primary its proposals. It still commits, executes and
  * replies. Nobody is in doubt in a later view, so the replica asks for one as soon as it is missed. If too few others are left, the
  * primary gives up its view.
  */
 final class Abstention {
     private final PbftState state;
-    private Optional<Doubt> doubt = Optional.empty();
+    private Optional<AbstentionRange> doubt = Optional.empty();
     /** The first proposal that lacked PREPAREs at the last tick. */
     private Optional<PrePrepare> unpreparedBefore = Optional.empty();
 
@@ -21,7 +21,7 @@ final class Abstention {
     }
 
     /** After a restart, before any record is handled. */
-    void recall(Doubt stored) {
+    void recall(AbstentionRange stored) {
         doubt = Optional.of(stored);
     }
 

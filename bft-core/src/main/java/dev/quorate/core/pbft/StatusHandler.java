@@ -85,7 +85,7 @@ final class StatusHandler implements Retransmission.Progress {
         retransmission.onPeerExecuted(status.replica(), status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
         Optional<Verified<? extends Message>> help = viewChanges
-                .helpFor(peer, status.view(), status.waiting())
+                .catchUpMessageFor(peer, status.view(), status.waiting())
                 .filter(message -> !state.synchronizer.isActive() || sendsBatchesTo(peer));
         boolean sharesView = status.view().equals(state.view()) && state.synchronizer.isActive();
         boolean isOpen = sharesView && (reachesBeyond(status.executed()) || reachesBeyond(state.execution.executed()));

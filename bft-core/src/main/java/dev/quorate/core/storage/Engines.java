@@ -26,22 +26,22 @@ enum Engines {
 
     StateEngine open(Disk disk, FileStoreSettings settings) throws IOException {
         if (!(disk instanceof DirectoryDisk local)) {
-            return JournalEngine.open(disk, settings);
+            return ChangeLogEngine.open(disk, settings);
         }
         Path database = local.directory().resolve(Layout.ROCKSDB);
         boolean inRocksDb = hasRocksDb(disk);
-        if (!inRocksDb && hasJournal(disk)) {
+        if (!inRocksDb && hasChangeLog(disk)) {
             LOG.info(onHeap(disk, "the store began with this engine"));
-            return JournalEngine.open(disk, settings);
+            return ChangeLogEngine.open(disk, settings);
         }
         if (!inRocksDb && this == HEAP) {
             LOG.info(onHeap(disk, "the program asked for this engine"));
-            return JournalEngine.open(disk, settings);
+            return ChangeLogEngine.open(disk, settings);
         }
         Optional<StateEngineProvider> rocksDb = loadRocksDb(local, inRocksDb);
         if (rocksDb.isEmpty()) {
             LOG.warn(onHeap(disk, absence()));
-            return JournalEngine.open(disk, settings);
+            return ChangeLogEngine.open(disk, settings);
         }
         LOG.info("The map is kept in RocksDB, in {}. It may be larger than the heap", database);
         return rocksDb.get().open(database);
@@ -56,13 +56,13 @@ enum Engines {
         }
         MemoryEngine records = new MemoryEngine();
         List<String> names = disk.list();
-        if (names.contains(Layout.OLD_JOURNAL)) {
-            JournalReader.salvage(disk, Layout.OLD_JOURNAL, records);
+        if (names.contains(Layout.OLD_CHANGE_LOG)) {
+            ChangeLogReader.salvage(disk, Layout.OLD_CHANGE_LOG, records);
             records.setAside();
         }
-        if (names.contains(Layout.JOURNAL)
-                && JournalReader.replay(disk, records).isDamaged()) {
-            JournalReader.salvage(disk, Layout.JOURNAL, records);
+        if (names.contains(Layout.CHANGE_LOG)
+                && ChangeLogReader.replay(disk, records).isDamaged()) {
+            ChangeLogReader.salvage(disk, Layout.CHANGE_LOG, records);
         }
         return records;
     }
@@ -72,7 +72,7 @@ enum Engines {
         if (hasRocksDb(disk)) {
             return Optional.of("in RocksDB");
         }
-        return hasJournal(disk) ? Optional.of("in a journal") : Optional.empty();
+        return hasChangeLog(disk) ? Optional.of("in a journal") : Optional.empty();
     }
 
     /** Whether the store has a file in which an engine keeps records. */
@@ -85,7 +85,7 @@ enum Engines {
                 throw e.getCause();
             }
         }
-        return hasJournal(disk);
+        return hasChangeLog(disk);
     }
 
     private static boolean hasRocksDb(Disk disk) throws IOException {
@@ -93,9 +93,9 @@ enum Engines {
                 && PrivateFiles.exists(local.directory().resolve(Layout.ROCKSDB));
     }
 
-    private static boolean hasJournal(Disk disk) throws IOException {
+    private static boolean hasChangeLog(Disk disk) throws IOException {
         List<String> names = disk.list();
-        return names.contains(Layout.JOURNAL) || names.contains(Layout.OLD_JOURNAL);
+        return names.contains(Layout.CHANGE_LOG) || names.contains(Layout.OLD_CHANGE_LOG);
     }
 
     /** Empty if the program does without RocksDB. A library that does not load is a failure, because a new map would stay on the heap. */

@@ -93,14 +93,14 @@ public final class FileStore implements ReplicaStore {
 
     /**
      * Like {@link #in(Path, Durability)}, but a new map of a {@link dev.quorate.core.MapService} is held on the heap, with a
-     * journal on disk, even if RocksDB is available. A store that already has a map keeps its engine.
+     * change log on disk, even if RocksDB is available. A store that already has a map keeps its engine.
      */
     public static StoreProvider withHeapEngine(Path directory, Durability durability) {
         return on(new DirectoryDisk(directory), FileStoreSettings.of(durability));
     }
 
     /**
-     * Returns a provider for a store on a custom {@link Disk}. A new map is held on the heap, with a journal on that disk. A
+     * Returns a provider for a store on a custom {@link Disk}. A new map is held on the heap, with a change log on that disk. A
      * custom disk cannot see RocksDB's directory, so never open an existing RocksDB store this way. A thread that serves
      * connections may write and sync the log.
      */
@@ -325,7 +325,7 @@ public final class FileStore implements ReplicaStore {
 
     /**
      * Opens the engine that the store already uses. A new map goes into RocksDB if {@code bft-state-rocksdb} is on the class path
-     * and its native library loads. Otherwise it is held on the heap, with a journal on disk.
+     * and its native library loads. Otherwise it is held on the heap, with a change log on disk.
      */
     @Override
     public StateEngine openEngine() throws StoreException {

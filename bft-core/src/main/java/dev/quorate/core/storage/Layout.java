@@ -30,11 +30,11 @@ final class Layout {
     /** The records of the log that the replica had before it started over, as one segment. */
     static final String LOST_LOG = "lost-log";
 
-    static final String JOURNAL = "map-journal";
-    /** The journal while it is being rewritten. */
-    static final String NEXT_JOURNAL = JOURNAL + Disk.NEXT;
-    /** The journal that was set aside. */
-    static final String OLD_JOURNAL = JOURNAL + ".old";
+    static final String CHANGE_LOG = "map-journal";
+    /** The change log while it is being rewritten. */
+    static final String NEXT_CHANGE_LOG = CHANGE_LOG + Disk.NEXT;
+    /** The change log that was set aside. */
+    static final String OLD_CHANGE_LOG = CHANGE_LOG + ".old";
     /** The only subdirectory. A {@link Disk} does not list it. */
     static final String ROCKSDB = "map-rocksdb";
 

@@ -84,7 +84,7 @@ final class MarkFile implements Closeable {
         slot = 1 - slot;
     }
 
-    /** Writes both slots durably: whichever is damaged later, what the other says is not out of date. */
+    /** Writes and syncs both slots, so that the latest mark survives damage to either. */
     void settle(Mark next) throws IOException {
         write(next);
         sync();

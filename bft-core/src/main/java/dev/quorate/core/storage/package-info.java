@@ -18,7 +18,7 @@
  *       dev.quorate.core.storage.StoppedStore} reads it. The first checkpoint after the rejoin deletes it
  *   <li>{@code spare} becomes the next segment; its content is irrelevant
  *   <li>{@code lock} is locked by the process that uses the store
- *   <li>{@code map-*} hold the map of a service; {@code Journal} and {@code RocksEngine} describe them
+ *   <li>{@code map-*} hold the map of a service; {@code ChangeLog} and {@code RocksEngine} describe them
  *   <li>{@code *.new} is unfinished, and deleted at the next start
  * </ul>
  *

@@ -126,7 +126,7 @@ final class BrokenRulesTest {
                         "the word of fewer replicas",
                         new MinBftParts() {
                             @Override
-                            public int left(QuorumSystem quorums) {
+                            public int viewChangeQuorum(QuorumSystem quorums) {
                                 return quorums.certificate() - 1;
                             }
                         },
@@ -136,7 +136,7 @@ final class BrokenRulesTest {
                         "a beginning that one replica has found",
                         new MinBftParts() {
                             @Override
-                            public int accepting(QuorumSystem quorums) {
+                            public int acceptQuorum(QuorumSystem quorums) {
                                 return 1;
                             }
                         },

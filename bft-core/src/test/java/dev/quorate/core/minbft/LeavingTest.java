@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What replica 1 sends on its way to a view, given what its streams show. */
 final class LeavingTest extends StreamParts {
-    private final PositionLog<MinBftSlot> log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
-    private final ViewChanges viewChanges = new ViewChanges(parts, rules, log);
+    private final PositionLog<Slot> log = new PositionLog<>(parts.window, parts.execution, Slot::new);
+    private final ViewChangeHandler viewChanges = new ViewChangeHandler(parts, rules, log);
 
     LeavingTest() {
-        viewChanges.set(streams, null, null);
+        viewChanges.connect(streams, null, null);
     }
 
     private boolean sendsFor(long view) {
@@ -56,7 +56,7 @@ final class LeavingTest extends StreamParts {
         TestUsigs.Counter usig = TestUsigs.of(1).durable();
         parts = new ReplicaParts(keys.config(), SELF, keys.replicaSealer(1, usig), rules, view -> {});
         Streams slow = new Streams(parts, rules, viewChanges::ofVotes, null);
-        viewChanges.set(slow, null, null);
+        viewChanges.connect(slow, null, null);
 
         viewChanges.leftFor(new View(2));
         viewChanges.leftFor(new View(2));

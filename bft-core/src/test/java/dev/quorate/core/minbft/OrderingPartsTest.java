@@ -41,10 +41,10 @@ final class OrderingPartsTest extends StreamParts {
     private static final View SECOND = new View(4);
 
     private final ProposedBytes bytes = new ProposedBytes(LIMITS);
-    private final PositionLog<MinBftSlot> log = new PositionLog<>(parts.window, parts.execution, MinBftSlot::new);
+    private final PositionLog<Slot> log = new PositionLog<>(parts.window, parts.execution, Slot::new);
     private final ValuesCheck values = new ValuesCheck(parts, true);
     private final OrderedStarts starts = new OrderedStarts(parts, streams, new OldCopy(parts));
-    private final Ordering ordering = new Ordering(
+    private final NormalCase ordering = new NormalCase(
             parts,
             log,
             view -> Optional.of(new Beginning(view, seq(0), List.of(batch(1).digest()))),
@@ -133,8 +133,8 @@ final class OrderingPartsTest extends StreamParts {
 
     @Test
     void aNewPrimaryThatCanNeitherPassOverAStablePositionNorProposeItGivesUpItsView() {
-        ViewChanges viewChanges = new ViewChanges(parts, rules, log);
-        viewChanges.set(streams, ordering, null);
+        ViewChangeHandler viewChanges = new ViewChangeHandler(parts, rules, log);
+        viewChanges.connect(streams, ordering, null);
         start();
         parts.synchronizer.resume(FIRST, false);
         accept(leave(1, 1));

@@ -131,7 +131,7 @@ final class StreamCapacityTest extends StreamParts {
 
     @Test
     void aSlotCountsEachBatchOnceAndAlwaysHasTheNullBatch() {
-        MinBftSlot slot = new MinBftSlot(seq(1));
+        Slot slot = new Slot(seq(1));
 
         repeat(2, () -> slot.offer(batchOf(100)));
 

@@ -49,7 +49,7 @@ final class StreamContentsTest extends StreamParts {
     @Test
     void aStreamIsLongIfItExceedsTheOwnOneByMoreThanOneAnswer() {
         append(leave(1, 1), true);
-        for (int view = 1; view <= MinStatusHandler.MESSAGES + 1; view++) {
+        for (int view = 1; view <= StatusHandler.MESSAGES + 1; view++) {
             append(leave(0, view), true);
         }
         assertThat(streams.isLong(ofPrimary)).isFalse();

@@ -422,7 +422,7 @@ final class ViewChangeStepsTest extends Solo {
 
     @Test
     void messagesOfTwoReplicasWithOneCounterHaveDifferentNames() {
-        assertThat(new ViewChanges.Name(id(0), 1)).isLessThan(new ViewChanges.Name(id(1), 1));
+        assertThat(new ViewChangeHandler.Name(id(0), 1)).isLessThan(new ViewChangeHandler.Name(id(1), 1));
     }
 
     /** Without answers to its probes, the replica would give the view a grace period. */

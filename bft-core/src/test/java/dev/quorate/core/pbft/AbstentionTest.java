@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** A replica has crashed in view 0, and is in doubt up to position 2. */
 class AbstentionTest {
-    private static final Map<String, Bytes> CELLS = Map.of(Doubt.CELL, new Doubt(0, View.ZERO, seq(2)).encode());
+    private static final Map<String, Bytes> CELLS =
+            Map.of(AbstentionRange.CELL, new AbstentionRange(0, View.ZERO, seq(2)).encode());
 
     private final Steps backup = Steps.backup(1);
     private final Steps primary = Steps.primary();
@@ -57,7 +58,7 @@ class AbstentionTest {
 
     @Test
     void theDoubtOfAnotherEpochDoesNotCount() {
-        backup.recovers(Map.of(Doubt.CELL, new Doubt(1, View.ZERO, seq(2)).encode()))
+        backup.recovers(Map.of(AbstentionRange.CELL, new AbstentionRange(1, View.ZERO, seq(2)).encode()))
                 .whatever();
 
         assertThat(backup.on(prePrepare(0, 1, batch)).sent(Prepare.class)).hasSize(1);

@@ -26,7 +26,7 @@ class SlowPredictionTest {
     private final Steps primary = Steps.predicting(0).clock(NOW);
 
     @Test
-    void requestsAreProposedThoughFewerProposalsMayBeOpenWhenTheirPredictionComes() {
+    void stillProposesIfThePipelineShrinksDuringAPrediction() {
         Batch first = propose(0, 1, 1, NOW);
         order(1, first, NOW + 10); // The best time of a proposal: 10 ms.
         Batch second = propose(0, 2, 2, NOW + 10);

@@ -65,7 +65,7 @@ class VotesAndRepeatsTest {
 
     @Test
     void aReplicaInDoubtProposesInALaterView() {
-        backup.recovers(Map.of(Doubt.CELL, new Doubt(0, View.ZERO, seq(2)).encode()))
+        backup.recovers(Map.of(AbstentionRange.CELL, new AbstentionRange(0, View.ZERO, seq(2)).encode()))
                 .whatever();
         backup.after(viewChange(0, 1), viewChange(2, 1));
 

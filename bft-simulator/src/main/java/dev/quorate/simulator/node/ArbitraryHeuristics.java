@@ -18,7 +18,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.Suspicion;
-import dev.quorate.core.smr.view.PrimaryJudge;
+import dev.quorate.core.smr.view.PrimaryMonitor;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
@@ -47,7 +47,7 @@ public final class ArbitraryHeuristics implements CoreFactory {
                     case PBFT ->
                         new PbftReplica(config, core.id(), core.sealer(), predicts, new PbftParts() {
                             @Override
-                            public PrimaryJudge judge(
+                            public PrimaryMonitor monitor(
                                     ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
                                 return new Judge(of, readings, views, effects);
                             }
@@ -55,7 +55,7 @@ public final class ArbitraryHeuristics implements CoreFactory {
                     case MINBFT ->
                         new MinBftReplica(config, core.id(), core.sealer(), predicts, new MinBftParts() {
                             @Override
-                            public PrimaryJudge judge(
+                            public PrimaryMonitor monitor(
                                     ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
                                 return new Judge(of, readings, views, effects);
                             }
@@ -76,7 +76,7 @@ public final class ArbitraryHeuristics implements CoreFactory {
         return new ClientCore(core.id(), core.validator(), protocol, core.sealer());
     }
 
-    private final class Judge extends PrimaryJudge {
+    private final class Judge extends PrimaryMonitor {
         private final Synchronizer views;
         private final long longestTicks;
         private final boolean isDeaf = random.chance(0.5);

@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Commit;
-import dev.quorate.core.pbft.Doubt;
+import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -22,7 +22,7 @@ final class SparedWork {
     /** The newest record, if that is not synced. */
     private Optional<Bytes> unsynced = Optional.empty();
 
-    private Optional<Doubt> doubt = Optional.empty();
+    private Optional<AbstentionRange> doubt = Optional.empty();
     private boolean wasClosed;
     /** How many more results its service has just given than it has sent. */
     private int unanswered;
@@ -53,7 +53,7 @@ final class SparedWork {
                 .ifPresent(frame -> replica.reaches(
                         Situation.RECORD_LOST,
                         memory.records().stream().map(Verified::frame).noneMatch(frame::equals)));
-        doubt = Doubt.in(memory.metadata(), began.config().epoch());
+        doubt = AbstentionRange.in(memory.metadata(), began.config().epoch());
         replica.reaches(
                 Situation.DOUBT_OUTLASTS_STOP,
                 wasClosed

@@ -16,7 +16,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.minbft.MinBftReplica;
 import dev.quorate.core.minbft.MinBftRules;
-import dev.quorate.core.pbft.Doubt;
+import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.pbft.PbftParts;
 import dev.quorate.core.pbft.PbftReplica;
 import dev.quorate.core.pbft.PbftRules;
@@ -169,7 +169,7 @@ public final class BrokenCores {
 
     private static Event withoutDoubt(Event.Recovered memory) {
         Map<String, Bytes> cells = new TreeMap<>(memory.metadata());
-        cells.remove(Doubt.CELL);
+        cells.remove(AbstentionRange.CELL);
         return new Event.Recovered(
                 memory.states(),
                 memory.records(),

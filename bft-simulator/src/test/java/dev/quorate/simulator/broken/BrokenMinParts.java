@@ -98,7 +98,7 @@ public final class BrokenMinParts {
     /** A view rests on the word of so few that none of them need know what was committed. */
     public static final class FewLeft extends MinBftParts {
         @Override
-        public int left(QuorumSystem quorums) {
+        public int viewChangeQuorum(QuorumSystem quorums) {
             return quorums.certificate() - 1;
         }
     }
@@ -106,7 +106,7 @@ public final class BrokenMinParts {
     /** A view begins with what one replica has found. */
     public static final class OneAccepts extends MinBftParts {
         @Override
-        public int accepting(QuorumSystem quorums) {
+        public int acceptQuorum(QuorumSystem quorums) {
             return 1;
         }
     }

@@ -265,9 +265,9 @@ public class Checkpoints {
     /** The service has the state that was taken over. Returns whether this replica had diverged until then. */
     boolean adopted() {
         requested.clear(); // A damaged map has left snapshots unanswered.
-        boolean mended = diverged;
+        boolean repaired = diverged;
         diverged = false;
-        return mended;
+        return repaired;
     }
 
     /** This replica's CHECKPOINT, which names the next configuration if the epoch ends here. */

@@ -15,7 +15,7 @@ import dev.quorate.core.smr.checkpoint.Checkpoints;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.ProtocolState;
 import dev.quorate.core.smr.state.SessionTable;
-import dev.quorate.core.smr.view.PrimaryJudge;
+import dev.quorate.core.smr.view.PrimaryMonitor;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
 import java.util.function.Supplier;
@@ -61,8 +61,8 @@ public class CommonParts {
         return new Checkpoints(self, quorum, sealer, window, end, effects, mode);
     }
 
-    public PrimaryJudge judge(ClusterConfig config, Readings readings, Synchronizer views, Effects effects) {
-        return new PrimaryJudge(config, readings, views, effects);
+    public PrimaryMonitor monitor(ClusterConfig config, Readings readings, Synchronizer views, Effects effects) {
+        return new PrimaryMonitor(config, readings, views, effects);
     }
 
     public InTransit inTransit(Limits limits, Readings readings) {

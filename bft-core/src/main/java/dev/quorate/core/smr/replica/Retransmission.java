@@ -135,8 +135,8 @@ public final class Retransmission {
                         views.primary(),
                         topic,
                         situation,
-                        views.timeoutTicks() + parts.judge.ticksForProposal(),
-                        views.tenureTicks() + parts.judge.ticksForProposal());
+                        views.timeoutTicks() + parts.monitor.ticksForProposal(),
+                        views.tenureTicks() + parts.monitor.ticksForProposal());
     }
 
     /** Broadcasts the status now, but only once in an interval. */
@@ -178,7 +178,7 @@ public final class Retransmission {
     /** A peer's status says that it has executed up to {@code executed}. */
     public void onPeerExecuted(ReplicaId peer, SequenceNumber executed) {
         parts.laggards.onPeerExecuted(peer, executed);
-        parts.respite.onPeerExecuted(executed);
+        parts.catchUpPause.onPeerExecuted(executed);
         // Ignore claims beyond the window. A lie then costs only an occasional STATUS.
         if (!executed.isAfter(parts.window.high()) && executed.isAfter(highestSeenElsewhere)) {
             highestSeenElsewhere = executed;

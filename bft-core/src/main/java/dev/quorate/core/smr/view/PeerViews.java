@@ -14,10 +14,10 @@ import java.util.TreeMap;
  * STATUS corrects the others' records. A request for another view counts for as long as it is repeated.
  */
 final class PeerViews {
-    private record Wish(View view, long expiresAtTick) {}
+    private record RequestedView(View view, long expiresAtTick) {}
 
     private final Map<ReplicaId, View> reached = new TreeMap<>();
-    private final Map<ReplicaId, Wish> wishes = new TreeMap<>();
+    private final Map<ReplicaId, RequestedView> requested = new TreeMap<>();
     private long tick;
 
     /** A replica has been in {@code view}. Returns whether that is news. */
@@ -37,30 +37,30 @@ final class PeerViews {
 
     /** A replica asks for {@code view}; unless repeated, the request expires after {@code ticks} status intervals. */
     void asksFor(ReplicaId replica, View view, long ticks) {
-        wishes.put(replica, new Wish(view, tick + ticks));
+        requested.put(replica, new RequestedView(view, tick + ticks));
     }
 
     /** The view that a replica asks for; view 0 if it asks for none. */
     View wishOf(ReplicaId replica) {
-        Wish wish = wishes.get(replica);
-        return wish == null ? View.ZERO : wish.view;
+        RequestedView request = requested.get(replica);
+        return request == null ? View.ZERO : request.view;
     }
 
-    /** A replica is content with the view that it is in. */
-    void isContent(ReplicaId replica) {
-        wishes.remove(replica);
+    /** A replica no longer asks for a later view. */
+    void withdrawViewRequest(ReplicaId replica) {
+        requested.remove(replica);
     }
 
     /** A status interval has passed. */
     void onTick() {
         tick++;
-        wishes.values().removeIf(wish -> wish.expiresAtTick <= tick);
+        requested.values().removeIf(request -> request.expiresAtTick <= tick);
     }
 
     /** The highest view that {@code count} replicas have reached, or ask for. */
     View wantedBy(int count) {
         Map<ReplicaId, View> highest = new TreeMap<>(reached);
-        wishes.forEach((replica, wish) -> highest.merge(replica, wish.view, PeerViews::later));
+        requested.forEach((replica, request) -> highest.merge(replica, request.view, PeerViews::later));
         return highest.values().stream()
                 .sorted(Comparator.reverseOrder())
                 .skip(count - 1L)

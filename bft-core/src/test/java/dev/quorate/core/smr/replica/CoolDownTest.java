@@ -61,7 +61,7 @@ class CoolDownTest extends TestParts {
                 Map.of());
         bare.inherit(last);
         assertThat(parts.coolDown.carryover()).isEqualTo(last.coolDown());
-        assertThat(parts.judge.carryover()).isEqualTo(last.judging());
+        assertThat(parts.monitor.carryover()).isEqualTo(last.judging());
     }
 
     @Test

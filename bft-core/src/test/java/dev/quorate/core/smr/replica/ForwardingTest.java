@@ -181,7 +181,7 @@ class ForwardingTest extends TestParts {
     @Test
     void aVeryLargeRequestStaysHereWhileAnAnnouncedProposalMayBeOnItsWay() {
         arrive(1, 1_000_000);
-        parts.judge.onProposalAnnounced(1_000_000);
+        parts.monitor.onProposalAnnounced(1_000_000);
 
         assertThat(sessionsIn(step(() -> repeat(29, () -> bare.passInterval(false)))))
                 .isEmpty();
@@ -190,7 +190,7 @@ class ForwardingTest extends TestParts {
 
     @Test
     void anAnnouncementHoldsNothingBackWhileThePrimaryOrders() {
-        parts.judge.onProposalAnnounced(1_000_000);
+        parts.monitor.onProposalAnnounced(1_000_000);
         assertThat(arrive(1, 20_000)).isEmpty();
 
         Step step = step(() -> repeat(5, () -> {
@@ -228,11 +228,11 @@ class ForwardingTest extends TestParts {
         arrive(1, 1_000_000);
         parts.synchronizer.resume(new View(4), true);
         bare.enter();
-        assertThat(parts.judge.ticksForProposal()).isZero();
+        assertThat(parts.monitor.ticksForProposal()).isZero();
 
         assertThat(ticks(5)).containsExactly(1L);
 
-        assertThat(parts.judge.ticksForProposal()).isEqualTo(25);
+        assertThat(parts.monitor.ticksForProposal()).isEqualTo(25);
     }
 
     /** Replica 1 is the third backup after replica 2. */

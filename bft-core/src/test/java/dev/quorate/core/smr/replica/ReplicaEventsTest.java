@@ -76,7 +76,7 @@ class ReplicaEventsTest extends TestParts {
     @CsvSource({"0, 25", "2, 0"})
     void onlyThePrimarysAnnouncementExcusesItsSilence(int sender, long ticks) {
         on(new Event.Received(sealed(FetchCommitted.announcing(id(sender), 1_000_000))));
-        assertThat(parts.judge.ticksForProposal()).isEqualTo(ticks);
+        assertThat(parts.monitor.ticksForProposal()).isEqualTo(ticks);
     }
 
     @Test

@@ -24,11 +24,11 @@ class ExcusedWaitsTest extends TestParts {
     private static final int TENURE = 36;
 
     private final Request call = request(0);
-    private final PrimaryJudge judge;
+    private final PrimaryMonitor judge;
 
     ExcusedWaitsTest() {
         use(keys, new CommonParts());
-        judge = parts.judge;
+        judge = parts.monitor;
         parts.synchronizer.allowForUis(25);
         pass(TENURE);
         judge.inherit(new Carryover.Judging(5, List.of()));
@@ -43,7 +43,7 @@ class ExcusedWaitsTest extends TestParts {
     }
 
     private void pass(int ticks) {
-        repeat(ticks, () -> judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0)));
+        repeat(ticks, () -> judge.onTick(new PrimaryMonitor.Progress(seq(0), seq(0), true, 0)));
     }
 
     /** A busy primary gets notice first. */

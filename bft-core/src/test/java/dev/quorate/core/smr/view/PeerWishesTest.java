@@ -17,17 +17,17 @@ class PeerWishesTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"10, 2", "11, 0"})
     void aWishCountsForATimeoutAfterItWasLastRepeated(int ticks, long view) {
-        synchronizer.onPeerWish(id(2), WANTED);
+        synchronizer.onPeerViewRequest(id(2), WANTED);
         repeat(5, () -> synchronizer.onTick(0));
-        synchronizer.onPeerWish(id(2), WANTED);
+        synchronizer.onPeerViewRequest(id(2), WANTED);
         repeat(ticks, () -> synchronizer.onTick(0));
-        synchronizer.onPeerWish(id(3), WANTED);
+        synchronizer.onPeerViewRequest(id(3), WANTED);
         assertThat(synchronizer.view()).isEqualTo(new View(view));
     }
 
     @Test
     void aReplicaGathersUntilAQuorumHasReachedItsView() {
-        synchronizer.onPeerWish(id(2), WANTED);
+        synchronizer.onPeerViewRequest(id(2), WANTED);
         synchronizer.onPeerView(id(3), WANTED);
         assertThat(synchronizer.isGathering()).isTrue();
         synchronizer.onPeerView(id(2), WANTED);
@@ -36,7 +36,7 @@ class PeerWishesTest extends TestParts {
 
     @Test
     void aPeerThatAsksIsNeededOnlyIfItCompletesAQuorum() {
-        synchronizer.onPeerWish(id(2), WANTED);
+        synchronizer.onPeerViewRequest(id(2), WANTED);
         assertThat(synchronizer.needsThoseWhoAsk()).isFalse();
         synchronizer.onDisconnected(id(3));
         assertThat(synchronizer.needsThoseWhoAsk()).isTrue();

@@ -37,26 +37,26 @@ class TrialsTest extends TestParts {
     }
 
     private void tick() {
-        parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 0));
+        parts.monitor.onTick(new PrimaryMonitor.Progress(seq(0), seq(0), true, 0));
     }
 
     private void serve(int ticks) {
         repeat(ticks, () -> {
-            parts.judge.onScheduled(CALL, false);
+            parts.monitor.onScheduled(CALL, false);
             millis += serviceMillis;
             parts.readings.onClock(millis);
-            parts.judge.onExecuted();
+            parts.monitor.onExecuted();
             tick();
         });
     }
 
     private void order(int client, int bytes) {
-        parts.judge.onScheduled(
+        parts.monitor.onScheduled(
                 List.of(new Request(new RequestId(new ClientId(client), 1, 1), Bytes.wrap(new byte[bytes]))), false);
     }
 
     private void compare(long callMillis, long earlierMillis) {
-        parts.judge.onComplaint(new Complaint(CLIENT, callMillis - 2 * earlierMillis, 0, callMillis, earlierMillis));
+        parts.monitor.onComplaint(new Complaint(CLIENT, callMillis - 2 * earlierMillis, 0, callMillis, earlierMillis));
     }
 
     /** What the replica reports when the comparison comes after a tenure. */
@@ -106,9 +106,9 @@ class TrialsTest extends TestParts {
     void aTrialCountsInTheNextEpoch() {
         compare(100, 0);
         enter(2);
-        Carryover.Judging last = parts.judge.carryover();
+        Carryover.Judging last = parts.monitor.carryover();
         configure(20);
-        parts.judge.inherit(last);
+        parts.monitor.inherit(last);
 
         assertThat(reasons(100, 0)).isEmpty();
     }
@@ -166,9 +166,9 @@ class TrialsTest extends TestParts {
         use(31, SMALL);
         configure(20);
         serve(30);
-        parts.judge.onStable(seq(stable));
+        parts.monitor.onStable(seq(stable));
         compare(100, 0);
-        parts.judge.onTick(new PrimaryJudge.Progress(seq(20), seq(20), true, 0));
+        parts.monitor.onTick(new PrimaryMonitor.Progress(seq(20), seq(20), true, 0));
 
         assertThat(parts.synchronizer.suspectsAlone()).isEqualTo(tries);
     }
@@ -241,11 +241,11 @@ class TrialsTest extends TestParts {
 
     @Test
     void aTrialKeepsItsAgeInTheNextEpochAndExpiresAfterThePeriod() {
-        parts.judge.inherit(new Carryover.Judging(0, List.of(190L)));
+        parts.monitor.inherit(new Carryover.Judging(0, List.of(190L)));
         serve(10);
-        assertThat(parts.judge.carryover().trialAges()).containsExactly(200L);
+        assertThat(parts.monitor.carryover().trialAges()).containsExactly(200L);
         serve(1);
-        assertThat(parts.judge.carryover().trialAges()).isEmpty();
+        assertThat(parts.monitor.carryover().trialAges()).isEmpty();
     }
 
     @Test
@@ -255,6 +255,6 @@ class TrialsTest extends TestParts {
         serve(10);
         compare(100, 0);
         enter(3);
-        assertThat(parts.judge.carryover().trialAges()).containsExactly(10L);
+        assertThat(parts.monitor.carryover().trialAges()).containsExactly(10L);
     }
 }

@@ -7,7 +7,7 @@ import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
-import dev.quorate.core.pbft.Doubt;
+import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.check.Invariant;
@@ -58,7 +58,7 @@ final class RestartInvariants extends LocalInvariant {
         onSynced();
         if (run.continues) {
             requireComplete(memory);
-            requireDoubt(Doubt.in(memory.metadata(), run.config.epoch()));
+            requireDoubt(AbstentionRange.in(memory.metadata(), run.config.epoch()));
         } else {
             forgotten.clear();
         }
@@ -69,7 +69,7 @@ final class RestartInvariants extends LocalInvariant {
         }
     }
 
-    private void requireDoubt(Optional<Doubt> doubt) {
+    private void requireDoubt(Optional<AbstentionRange> doubt) {
         forgotten.removeIf(
                 vote -> vote.view().compareTo(run.view) < 0 || !vote.at().isAfter(run.stable));
         for (Ballot vote : forgotten) {

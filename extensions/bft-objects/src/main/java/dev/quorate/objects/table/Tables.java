@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 public final class Tables {
     /** By their names. Complete before the service starts. */
     private final SortedMap<String, Table<?, ?>> all = new TreeMap<>();
-    /** Those that the present call has used, by their keys. */
+    /** Entry counts of the collections that this call has used, by the collections' keys. */
     private final SortedMap<Bytes, EntryCounts> entryCounts = new TreeMap<>();
     /** Those that the present call has read, by their versions. */
     private final SortedMap<Bytes, String> declarationsRead = new TreeMap<>();

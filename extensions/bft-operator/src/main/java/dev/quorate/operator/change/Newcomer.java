@@ -142,7 +142,7 @@ final class Newcomer {
     private PublicKey makeFiles(PendingChange pending) throws IOException, InterruptedException {
         PublicKey made = pending.newKey(pending.folder().replicaKey(number), key);
         if (key == null) {
-            pending.folder().neverStarted(number);
+            pending.folder().markAsNew(number);
             pending.made(pending.folder().firstStart(number));
         }
         if (pending.inForce().usig().isPresent()) {

@@ -86,7 +86,7 @@ final class Installer {
         TpmIdentity identity = new TpmIdentity(epoch, layout, base);
         State started = new State(identity, state.keyHandle(), state.isReady() ? state.firstValue() : base, true);
         started.write(directory);
-        Journal.FILE.delete(directory);
+        UnconfirmedUis.FILE.delete(directory);
         return started;
     }
 

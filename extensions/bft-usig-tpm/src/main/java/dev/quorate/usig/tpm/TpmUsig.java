@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * An open USIG. It connects to the TPM for each identifier, and holds nothing there in between.
  *
- * <p>An identifier is synced to the journal before it is returned. So after a crash the TPM is at most one ahead of the journal.
+ * <p>An identifier is synced to {@code tpm-journal} before it is returned. So after a crash the TPM is at most one ahead of that file.
  * Its frozen slot then holds the message, and opening certifies that again.
  */
 final class TpmUsig implements Usig {
@@ -40,7 +40,7 @@ final class TpmUsig implements Usig {
     private final DirectoryLock lock;
     private final Certifier certifier;
 
-    private volatile Journal journal;
+    private volatile UnconfirmedUis unconfirmed;
     private volatile Budget budget;
 
     /** Set before {@link #close} waits for the monitor, which a throttled identifier holds. */
@@ -57,7 +57,7 @@ final class TpmUsig implements Usig {
         this.lock = lock;
         device = DeviceFile.read(directory);
         certifier = new Certifier(state.identity(), state.keyHandle());
-        journal = Journal.read(directory, state.identity());
+        unconfirmed = UnconfirmedUis.read(directory, state.identity());
         budget = Budget.read(directory, settings, System.currentTimeMillis(), nowMillis());
     }
 
@@ -106,11 +106,11 @@ final class TpmUsig implements Usig {
 
     private void catchUp(Tpm tpm) throws IOException {
         long ahead = Commands.nvReadCounter(tpm, state.layout().counter())
-                - state.identity().value(journal.last());
+                - state.identity().value(unconfirmed.last());
         if (ahead == 0) {
             return;
         }
-        long counter = journal.last() + 1;
+        long counter = unconfirmed.last() + 1;
         Optional<Digest> message = ahead == 1 ? certifier.frozenMessage(tpm, counter) : Optional.empty();
         if (message.isPresent()) {
             append(certifier.certify(tpm, counter, message.get()));
@@ -126,10 +126,10 @@ final class TpmUsig implements Usig {
 
     private void requireReached(KnownCounter known) throws UsigStateException {
         long epoch = state.identity().epoch();
-        if (known.epoch() > epoch || (known.epoch() == epoch && known.counter() > journal.last())) {
+        if (known.epoch() > epoch || (known.epoch() == epoch && known.counter() > unconfirmed.last())) {
             throw lost(
                     Reason.ROLLED_BACK,
-                    "it is at counter " + journal.last() + " of generation " + epoch
+                    "it is at counter " + unconfirmed.last() + " of generation " + epoch
                             + ", but the replica's log knows counter " + known.counter() + " of generation "
                             + known.epoch());
         }
@@ -146,7 +146,7 @@ final class TpmUsig implements Usig {
         if (isStopped) {
             throw new IOException("the USIG in " + directory + " is closed or has failed. Open it again");
         }
-        if (journal.unconfirmed().size() >= maxUnconfirmed()) {
+        if (unconfirmed.unconfirmed().size() >= maxUnconfirmed()) {
             throw new IllegalStateException(maxUnconfirmed() + " identifiers are unconfirmed");
         }
         isStopped = true; // Until this call succeeds.
@@ -155,7 +155,7 @@ final class TpmUsig implements Usig {
         // Paid first, so that a replica that keeps crashing cannot wear the chip for free.
         budget = budget.at(nowMillis()).spendOne();
         budget.write(directory, System.currentTimeMillis());
-        long counter = journal.last() + 1;
+        long counter = unconfirmed.last() + 1;
         IssuedUi issued;
         try (Tpm tpm = tpms.connect(device)) {
             tpm.outlastThrottlingWhile(() -> !isClosing);
@@ -193,20 +193,20 @@ final class TpmUsig implements Usig {
     }
 
     private synchronized void append(IssuedUi issued) throws IOException {
-        Journal longer = journal.with(issued);
+        UnconfirmedUis longer = unconfirmed.with(issued);
         longer.write(directory, state.identity());
-        journal = longer;
+        unconfirmed = longer;
     }
 
     @Override
     public List<IssuedUi> certificatesAfter(long counter) {
-        return journal.after(counter).unconfirmed();
+        return unconfirmed.after(counter).unconfirmed();
     }
 
     /** The confirmation reaches the disk with the next identifier. */
     @Override
     public synchronized void confirm(long counter) {
-        journal = journal.after(Math.max(counter, journal.confirmed()));
+        unconfirmed = unconfirmed.after(Math.max(counter, unconfirmed.confirmed()));
     }
 
     @Override
@@ -221,17 +221,17 @@ final class TpmUsig implements Usig {
 
     @Override
     public long lastCounter() {
-        return journal.last();
+        return unconfirmed.last();
     }
 
     @Override
     public long lastConfirmed() {
-        return journal.confirmed();
+        return unconfirmed.confirmed();
     }
 
     @Override
     public int maxUnconfirmed() {
-        return Journal.MAX_UNCONFIRMED;
+        return UnconfirmedUis.MAX_UNCONFIRMED;
     }
 
     @Override
@@ -266,7 +266,7 @@ final class TpmUsig implements Usig {
     public OptionalLong writes() {
         return OptionalLong.of(state.layout()
                 .mode()
-                .writes(Math.max(0, state.identity().value(journal.last()) - state.firstValue())));
+                .writes(Math.max(0, state.identity().value(unconfirmed.last()) - state.firstValue())));
     }
 
     @Override

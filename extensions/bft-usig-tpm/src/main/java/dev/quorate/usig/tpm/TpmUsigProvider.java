@@ -163,7 +163,7 @@ public final class TpmUsigProvider implements UsigProvider {
                 Tpm tpm = tpms.of(directory)) {
             Optional<State> state = State.read(directory);
             List<String> lines = state.isPresent() ? new Installer(tpm, directory).delete(state.get()) : List.of();
-            Journal.FILE.delete(directory);
+            UnconfirmedUis.FILE.delete(directory);
             Budget.FILE.delete(directory);
             Endorsement.FILE.delete(directory);
             State.FILE.delete(directory);

@@ -58,7 +58,7 @@ class RecordedTest {
         TpmIdentity stored = State.require(directory).identity();
         identity = stored.encode();
         verifier = provider.verifier(context, identity);
-        issued = Journal.read(directory, stored).unconfirmed();
+        issued = UnconfirmedUis.read(directory, stored).unconfirmed();
     }
 
     private static Digest message(long counter) {
@@ -75,7 +75,7 @@ class RecordedTest {
 
         State state = State.require(context.directory());
         state.write(folder);
-        Journal.read(context.directory(), state.identity()).write(folder, state.identity());
+        UnconfirmedUis.read(context.directory(), state.identity()).write(folder, state.identity());
         for (String name : List.of("tpm-state", "tpm-journal")) {
             assertThat(folder.resolve(name))
                     .hasSameBinaryContentAs(context.directory().resolve(name));

@@ -60,7 +60,7 @@ class TpmUsigTest extends OnSwtpm {
             usig.confirm(usig.lastCounter());
             assertThat(usig.createUi(MESSAGE).counter()).isEqualTo(usig.maxUnconfirmed() + 1);
         }
-        assertThat(Files.size(context("a").directory().resolve(Journal.FILE.name())))
+        assertThat(Files.size(context("a").directory().resolve(UnconfirmedUis.FILE.name())))
                 .isLessThan(300);
     }
 

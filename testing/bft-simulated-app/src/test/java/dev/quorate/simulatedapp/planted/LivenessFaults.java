@@ -44,7 +44,10 @@ final class LivenessFaults {
             new PlantedFault(
                     Invariant.KEEPS_TENURE,
                     "Stay: a primary resigns as soon as it holds a request back",
-                    new Edit("smr/replica/WindDown", "<= [[TIMEOUTS_TO_RESIGN * timeoutTicks]])", "Long.MAX_VALUE - 1"),
+                    new Edit(
+                            "smr/replica/ProposalDrain",
+                            "<= [[TIMEOUTS_TO_RESIGN * timeoutTicks]])",
+                            "Long.MAX_VALUE - 1"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS, PLAYING_FOR_TIME, FAULTY_CLIENTS, LARGE_REQUESTS)),
             new PlantedFault(
                     Invariant.LIVENESS,

@@ -115,7 +115,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.ONE_VOTE,
                     "a backup votes again at each tick",
-                    new Edit("minbft/Ordering", "[[!inView.voted]]", "true"),
+                    new Edit("minbft/NormalCase", "[[!inView.voted]]", "true"),
                     minbft()),
             new PlantedFault(
                     Invariant.COMMIT_QUORUM,
@@ -135,7 +135,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.ONE_BEGINNING,
                     "a BEGIN is not stored",
-                    new Edit("minbft/ViewChanges", "[[persist(own);]]", ""),
+                    new Edit("minbft/ViewChangeHandler", "[[persist(own);]]", ""),
                     minbft(RANDOM_FAULTS)),
             new PlantedFault(
                     Invariant.COMMITTED_STAYS,

@@ -2,7 +2,7 @@ package dev.quorate.simulator.explore;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.pbft.Doubt;
+import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.check.Observation;
@@ -94,7 +94,7 @@ final class Stage {
             of(synced.replica()).synced();
         } else if (observation instanceof Observation.Began began) {
             of(began.replica()).synced();
-            Doubt.in(began.memory().metadata(), began.config().epoch())
+            AbstentionRange.in(began.memory().metadata(), began.config().epoch())
                     .ifPresent(doubt -> of(began.replica()).did(Fingerprints.of(doubt.encode())));
         } else if (observation instanceof Observation.DraftKept kept) {
             of(kept.replica()).did(Fingerprints.of(kept.message()));

@@ -14,7 +14,7 @@ import java.util.List;
  * primary holds back the requests that it could not get ordered before the end. Once its links are idle, it resigns. Backups ask when the
  * tenure or its notice ends, so a faulty primary gains no time by going on.
  */
-final class WindDown {
+final class ProposalDrain {
     /** On idle links the average rate is far too low, so an earlier start there could hold a large request back until it expires. */
     private static final int TIMEOUTS_TO_HOLD_BACK = 3;
 
@@ -30,7 +30,7 @@ final class WindDown {
     private long ticks;
     private long orderedBytes;
 
-    WindDown(ClusterConfig config, Synchronizer synchronizer, Pipeline pipeline) {
+    ProposalDrain(ClusterConfig config, Synchronizer synchronizer, Pipeline pipeline) {
         this.synchronizer = synchronizer;
         this.pipeline = pipeline;
         this.floorPerTick = new Throughput(config.limits(), config.n()).floorPerTick();

@@ -6,7 +6,7 @@ import dev.quorate.core.smr.Voting;
  * Counts the proposals whose time or prediction this replica has refused, although the others committed them. Such a replica keeps up,
  * so nothing else shows that its votes are missing. Only its health depends on this count.
  */
-final class Dissent {
+final class RefusedProposals {
     private long refusals;
     private long ageMillis;
 

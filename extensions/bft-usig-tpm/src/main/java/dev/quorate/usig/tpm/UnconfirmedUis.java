@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  *
  * @param unconfirmed those after {@code confirmed}, in order
  */
-record Journal(long confirmed, List<IssuedUi> unconfirmed) {
+record UnconfirmedUis(long confirmed, List<IssuedUi> unconfirmed) {
     static final int MAX_UNCONFIRMED = 64;
-    static final Journal EMPTY = new Journal(0, List.of());
+    static final UnconfirmedUis EMPTY = new UnconfirmedUis(0, List.of());
 
     /** The magic number is "QTPJ". */
     static final CheckedFile FILE = new CheckedFile("tpm-journal", 0x5154504A, TpmUsig.NEW_GENERATION);
@@ -26,17 +26,18 @@ record Journal(long confirmed, List<IssuedUi> unconfirmed) {
         return confirmed + unconfirmed.size();
     }
 
-    Journal with(IssuedUi next) {
-        return new Journal(
+    UnconfirmedUis with(IssuedUi next) {
+        return new UnconfirmedUis(
                 confirmed, Stream.concat(unconfirmed.stream(), Stream.of(next)).toList());
     }
 
-    /** The journal after a confirmation of {@code counter}, which is from {@code confirmed} to {@link #last}. */
-    Journal after(long counter) {
+    /** What remains after a confirmation of {@code counter}, which is from {@code confirmed} to {@link #last}. */
+    UnconfirmedUis after(long counter) {
         if (counter < confirmed || counter > last()) {
             throw new IllegalArgumentException("counter " + counter + " is not from " + confirmed + " to " + last());
         }
-        return new Journal(counter, List.copyOf(unconfirmed.subList((int) (counter - confirmed), unconfirmed.size())));
+        return new UnconfirmedUis(
+                counter, List.copyOf(unconfirmed.subList((int) (counter - confirmed), unconfirmed.size())));
     }
 
     void write(Path directory, TpmIdentity identity) throws IOException {
@@ -46,20 +47,20 @@ record Journal(long confirmed, List<IssuedUi> unconfirmed) {
         FILE.write(directory, out);
     }
 
-    /** A missing journal is empty, and so is that of another identity. The TPM's counter shows whether that is right. */
-    static Journal read(Path directory, TpmIdentity identity) throws IOException {
+    /** A missing file is empty, and so is that of another identity. The TPM's counter shows whether that is right. */
+    static UnconfirmedUis read(Path directory, TpmIdentity identity) throws IOException {
         return FILE.read(directory, in -> parse(in, identity)).orElse(EMPTY);
     }
 
-    private static Journal parse(In in, TpmIdentity identity) throws IOException {
+    private static UnconfirmedUis parse(In in, TpmIdentity identity) throws IOException {
         boolean isOwn = Arrays.equals(in.bytes(Digest.LENGTH), digest(identity));
-        Journal journal = new Journal(in.u64(), List.of());
+        UnconfirmedUis unconfirmed = new UnconfirmedUis(in.u64(), List.of());
         for (int left = in.u16(); left > 0; left--) {
             Digest message = Digest.of(in.bytes(Digest.LENGTH));
-            journal = journal.with(new IssuedUi(
-                    message, new UniqueIdentifier(identity.epoch(), journal.last() + 1, Bytes.wrap(in.sized()))));
+            unconfirmed = unconfirmed.with(new IssuedUi(
+                    message, new UniqueIdentifier(identity.epoch(), unconfirmed.last() + 1, Bytes.wrap(in.sized()))));
         }
-        return isOwn ? journal : EMPTY;
+        return isOwn ? unconfirmed : EMPTY;
     }
 
     private static byte[] digest(TpmIdentity identity) {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which votes a replica may have forgotten in a crash. The window has eight positions. */
-class DoubtTest extends TestParts {
+class AbstentionRangeTest extends TestParts {
 
     @Test
     void aDoubtCoversTheLatestStoredViewAndTheWindowOfTheLatestStoredCheckpoint() {
@@ -22,7 +22,7 @@ class DoubtTest extends TestParts {
                 sealed(ViewMessages.newView(1)),
                 sealed(ViewMessages.stable(1, 4, Unsigned.ROOT)),
                 sealed(ViewMessages.viewChange(1, 3)));
-        Doubt doubt = Doubt.after(records, keys.config());
+        AbstentionRange doubt = AbstentionRange.after(records, keys.config());
 
         assertThat(doubt.covers(new View(2), seq(16))).isTrue();
         assertThat(doubt.covers(new View(2), seq(17))).isFalse();
@@ -32,7 +32,7 @@ class DoubtTest extends TestParts {
     @Test
     void withoutRecordsADoubtCoversTheFirstWindowOfItsEpoch() {
         ClusterConfig renewed = keys.renewedAt(seq(4)).config();
-        assertThat(Doubt.after(List.of(), renewed))
-                .isEqualTo(new Doubt(renewed.epoch().code(), View.ZERO, seq(12)));
+        assertThat(AbstentionRange.after(List.of(), renewed))
+                .isEqualTo(new AbstentionRange(renewed.epoch().code(), View.ZERO, seq(12)));
     }
 }

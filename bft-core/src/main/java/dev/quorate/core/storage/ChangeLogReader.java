@@ -1,6 +1,6 @@
 package dev.quorate.core.storage;
 
-import dev.quorate.core.storage.Journal.Head;
+import dev.quorate.core.storage.ChangeLog.Head;
 import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.core.storage.disk.DiskFile;
@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
-/** Reads a {@link Journal} into memory. Writes nothing, and allocates nothing that the file is too short for. */
-final class JournalReader {
+/** Reads a {@link ChangeLog} into memory. Writes nothing, and allocates nothing that the file is too short for. */
+final class ChangeLogReader {
     private static final int WINDOW_BYTES = 64 << 10;
 
     /**
-     * The condition of a journal.
+     * The condition of a change log.
      *
      * @param isDamaged whether a synced write cannot be read
      * @param cleanHead present if both copies of the head are sound, and the file ends where the newer one says
@@ -32,14 +32,14 @@ final class JournalReader {
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
 
-    private JournalReader(DiskFile file) throws IOException {
+    private ChangeLogReader(DiskFile file) throws IOException {
         this.file = file;
         this.size = file.size();
     }
 
-    /** Applies the journal's writes, up to the first that is incomplete. */
+    /** Applies the change log's writes, up to the first that is incomplete. */
     static Result replay(Disk disk, MemoryEngine into) throws IOException {
-        try (DiskFile file = disk.openToRead(Layout.JOURNAL)) {
+        try (DiskFile file = disk.openToRead(Layout.CHANGE_LOG)) {
             List<Head> heads = new ArrayList<>();
             Head.read(disk, file, 0).ifPresent(heads::add);
             Head.read(disk, file, 1).ifPresent(heads::add);
@@ -48,7 +48,7 @@ final class JournalReader {
                 return new Result(true, Optional.empty());
             }
             long synced = newest.get().syncedEnd();
-            long end = new JournalReader(file).replay(newest.get().id(), into);
+            long end = new ChangeLogReader(file).replay(newest.get().id(), into);
             boolean clean = heads.size() == 2 && end == synced && file.size() == end;
             return new Result(end < synced, clean ? newest : Optional.empty());
         }
@@ -57,7 +57,7 @@ final class JournalReader {
     /** Returns where the last complete group ends. */
     private long replay(int id, MemoryEngine into) throws IOException {
         List<Change> group = new ArrayList<>();
-        long end = Journal.START;
+        long end = ChangeLog.START;
         long offset = end;
         for (Entry entry = entryAt(offset); entry != null && entry.header().reported() == id; entry = entryAt(offset)) {
             group.add(entry.change());
@@ -75,8 +75,8 @@ final class JournalReader {
     /** Applies every change that is still readable, whatever lies between them. */
     static void salvage(Disk disk, String name, MemoryEngine into) {
         try (DiskFile file = disk.openToRead(name)) {
-            JournalReader reader = new JournalReader(file);
-            for (long offset = Journal.START; offset < reader.size; ) {
+            ChangeLogReader reader = new ChangeLogReader(file);
+            for (long offset = ChangeLog.START; offset < reader.size; ) {
                 Entry entry = reader.entryAt(offset);
                 if (entry != null) {
                     into.write(List.of(entry.change()), false);
@@ -98,7 +98,8 @@ final class JournalReader {
             windowStart = offset;
             window = ByteBuffer.wrap(Layout.readExactly(file, offset, (int) Math.min(WINDOW_BYTES, size - offset)));
         }
-        EntryFormat.Header header = Journal.FORMAT.header(window.position((int) (offset - windowStart)), (int) offset);
+        EntryFormat.Header header =
+                ChangeLog.FORMAT.header(window.position((int) (offset - windowStart)), (int) offset);
         if (header == null || offset + header.entryBytes() > size) {
             return null;
         }
@@ -106,7 +107,7 @@ final class JournalReader {
         if (EntryFormat.checksum(payload) != header.payloadChecksum()) {
             return null;
         }
-        return Journal.decode(header.number(), payload)
+        return ChangeLog.decode(header.number(), payload)
                 .map(change -> new Entry(change, header))
                 .orElse(null);
     }

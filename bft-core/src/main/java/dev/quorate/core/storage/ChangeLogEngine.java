@@ -10,52 +10,52 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine that holds its records on the heap, and appends each write to a {@link Journal}. It uses nothing but the store's
+ * An engine that holds its records on the heap, and appends each write to a {@link ChangeLog}. It uses nothing but the store's
  * {@link Disk}, and is deterministic.
  */
-final class JournalEngine implements StateEngine {
+final class ChangeLogEngine implements StateEngine {
     private static final Logger LOG = LoggerFactory.getLogger(FileStore.class);
 
     private final Disk disk;
-    /** The journal is rewritten when it exceeds twice the live records by this much. */
+    /** The change log is rewritten when it exceeds twice the live records by this much. */
     private final long slackBytes;
 
     private final MemoryEngine memory = new MemoryEngine();
-    private Journal journal;
+    private ChangeLog changeLog;
     private StoreException failure;
     private volatile boolean closed;
 
-    private JournalEngine(Disk disk, long slackBytes) {
+    private ChangeLogEngine(Disk disk, long slackBytes) {
         this.disk = disk;
         this.slackBytes = slackBytes;
     }
 
     static StateEngine open(Disk disk, FileStoreSettings settings) throws IOException {
-        JournalEngine engine = new JournalEngine(disk, settings.segmentBytes());
+        ChangeLogEngine engine = new ChangeLogEngine(disk, settings.segmentBytes());
         engine.recover();
         return engine;
     }
 
     private void recover() throws IOException {
-        disk.delete(Layout.NEXT_JOURNAL);
-        // The last process may have renamed a journal and ended before the new name was durable.
+        disk.delete(Layout.NEXT_CHANGE_LOG);
+        // The last process may have renamed a change log and ended before the new name was durable.
         disk.syncNames();
         List<String> names = disk.list();
-        if (names.contains(Layout.OLD_JOURNAL)) {
-            JournalReader.salvage(disk, Layout.OLD_JOURNAL, memory);
+        if (names.contains(Layout.OLD_CHANGE_LOG)) {
+            ChangeLogReader.salvage(disk, Layout.OLD_CHANGE_LOG, memory);
             memory.setAside();
         }
-        if (!names.contains(Layout.JOURNAL)) {
+        if (!names.contains(Layout.CHANGE_LOG)) {
             rewrite();
             return;
         }
-        JournalReader.Result result = JournalReader.replay(disk, memory);
+        ChangeLogReader.Result result = ChangeLogReader.replay(disk, memory);
         if (result.isDamaged()) {
-            LOG.warn("{} in {} is corrupt, and was set aside. The map will be rebuilt", Layout.JOURNAL, disk);
-            JournalReader.salvage(disk, Layout.JOURNAL, memory);
+            LOG.warn("{} in {} is corrupt, and was set aside. The map will be rebuilt", Layout.CHANGE_LOG, disk);
+            ChangeLogReader.salvage(disk, Layout.CHANGE_LOG, memory);
             moveAside();
         } else if (result.cleanHead().isPresent()) {
-            journal = Journal.open(disk, result.cleanHead().get());
+            changeLog = ChangeLog.open(disk, result.cleanHead().get());
         } else {
             // Syncing the tail would not do: after a failed sync, it may be in the system's cache only, and marked as
             // written.
@@ -72,13 +72,13 @@ final class JournalEngine implements StateEngine {
     @Override
     public void write(List<Change> changes, boolean sync) throws StoreException {
         attempt(() -> {
-            journal.append(changes);
+            changeLog.append(changes);
             if (sync) {
-                journal.sync();
-                disk.requirePresent(Layout.JOURNAL);
+                changeLog.sync();
+                disk.requirePresent(Layout.CHANGE_LOG);
             }
             memory.write(changes, sync);
-            if (journal.bytes() > 2 * memory.bytes(Journal.OVERHEAD_BYTES) + slackBytes) {
+            if (changeLog.bytes() > 2 * memory.bytes(ChangeLog.OVERHEAD_BYTES) + slackBytes) {
                 rewrite();
             }
         });
@@ -87,36 +87,36 @@ final class JournalEngine implements StateEngine {
     @Override
     public void setAside() throws StoreException {
         attempt(() -> {
-            journal.sync();
-            disk.requirePresent(Layout.JOURNAL);
+            changeLog.sync();
+            disk.requirePresent(Layout.CHANGE_LOG);
             moveAside();
         });
     }
 
     @Override
     public void inspect() throws StoreException {
-        attempt(() -> disk.requirePresent(Layout.JOURNAL));
+        attempt(() -> disk.requirePresent(Layout.CHANGE_LOG));
     }
 
     private void moveAside() throws IOException {
         closeJournal();
-        if (!disk.list().contains(Layout.OLD_JOURNAL)) {
-            disk.rename(Layout.JOURNAL, Layout.OLD_JOURNAL);
+        if (!disk.list().contains(Layout.OLD_CHANGE_LOG)) {
+            disk.rename(Layout.CHANGE_LOG, Layout.OLD_CHANGE_LOG);
             disk.syncNames();
         }
         memory.setAside();
         rewrite();
     }
 
-    /** Replaces the journal with one that holds just the live records. */
+    /** Replaces the change log with one that holds just the live records. */
     private void rewrite() throws IOException {
         closeJournal();
-        journal = Journal.create(disk, memory.records());
+        changeLog = ChangeLog.create(disk, memory.records());
     }
 
     private void closeJournal() throws IOException {
-        Journal old = journal;
-        journal = null;
+        ChangeLog old = changeLog;
+        changeLog = null;
         if (old != null) {
             old.close();
         }
@@ -131,8 +131,8 @@ final class JournalEngine implements StateEngine {
     public void dropSalvage() throws StoreException {
         attempt(() -> {
             memory.dropSalvage();
-            if (disk.list().contains(Layout.OLD_JOURNAL)) {
-                disk.delete(Layout.OLD_JOURNAL);
+            if (disk.list().contains(Layout.OLD_CHANGE_LOG)) {
+                disk.delete(Layout.OLD_CHANGE_LOG);
                 disk.syncNames();
             }
         });
@@ -144,9 +144,9 @@ final class JournalEngine implements StateEngine {
             return;
         }
         closed = true;
-        try (Journal last = journal) {
+        try (ChangeLog last = changeLog) {
             if (failure == null) {
-                disk.requirePresent(Layout.JOURNAL);
+                disk.requirePresent(Layout.CHANGE_LOG);
                 last.finish();
             }
         } catch (IOException e) {

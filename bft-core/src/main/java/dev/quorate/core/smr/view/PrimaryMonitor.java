@@ -26,7 +26,7 @@ import java.util.TreeSet;
  *
  * <p>Complaints, comparisons and allowances only affect speed. Simulations override them with arbitrary answers to show that.
  */
-public class PrimaryJudge {
+public class PrimaryMonitor {
     /** A client repeats its COMPLAINT once in a retry. So it stands for two. */
     private static final int RETRIES_TO_STAND = 2;
 
@@ -65,7 +65,7 @@ public class PrimaryJudge {
 
     private long complaintExpires;
 
-    public PrimaryJudge(ClusterConfig config, Readings readings, Synchronizer synchronizer, Effects effects) {
+    public PrimaryMonitor(ClusterConfig config, Readings readings, Synchronizer synchronizer, Effects effects) {
         Limits limits = config.limits();
         this.readings = readings;
         this.large = new LargeRequests(limits, config.n());

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that is closed first has the positions up to the next checkpoint filled. K = 4, L = 8. */
-class OrderlyStopTest extends FourReplicas {
+class GracefulShutdownTest extends FourReplicas {
     private List<Notice.ReadyToStop> ready() {
         return cluster.notices(Notice.ReadyToStop.class);
     }

@@ -29,9 +29,9 @@ import java.util.function.Function;
  * The two phases that order a batch (Veronese et al. 2013, section 4.2). The primary's PREPARE is its own vote. A batch is
  * committed when a quorum has voted for one PREPARE. A replica counts votes of all views, but votes only in its own.
  */
-final class Ordering implements Proposer.Ordering {
+final class NormalCase implements Proposer.Ordering {
     private final ReplicaParts parts;
-    private final PositionLog<MinBftSlot> log;
+    private final PositionLog<Slot> log;
     private final Function<View, Optional<Beginning>> beginnings;
     private final ValuesCheck values;
     private final Streams streams;
@@ -44,9 +44,9 @@ final class Ordering implements Proposer.Ordering {
 
     private View proposedIn;
 
-    Ordering(
+    NormalCase(
             ReplicaParts parts,
-            PositionLog<MinBftSlot> log,
+            PositionLog<Slot> log,
             Function<View, Optional<Beginning>> beginnings,
             ValuesCheck values,
             Streams streams,
@@ -148,7 +148,7 @@ final class Ordering implements Proposer.Ordering {
                 !at.isAfter(beginning.high()) && isCommitted(at);
                 at = parts.window.endOf(at, beginning.demanded(at)).next()) {
             bytes += log.find(at)
-                    .flatMap(MinBftSlot::committedBatch)
+                    .flatMap(Slot::committedBatch)
                     .orElseThrow()
                     .encoded()
                     .length();
@@ -157,7 +157,7 @@ final class Ordering implements Proposer.Ordering {
     }
 
     private boolean isCommitted(SequenceNumber at) {
-        return log.find(at).flatMap(MinBftSlot::committedBatch).isPresent();
+        return log.find(at).flatMap(Slot::committedBatch).isPresent();
     }
 
     /**
@@ -190,7 +190,7 @@ final class Ordering implements Proposer.Ordering {
         Batch batch = prepare.batch().get();
         starts.onProposed(batch);
         if (log.accepts(at)) {
-            MinBftSlot slot = log.slot(at);
+            Slot slot = log.slot(at);
             slot.in(prepare.view()).proposal = received;
             slot.offer(batch);
             vote(slot, prepare.view());
@@ -201,8 +201,8 @@ final class Ordering implements Proposer.Ordering {
     // --- phase 2
 
     /** Votes if this replica takes part in the view and has not voted at this position. */
-    private void vote(MinBftSlot slot, View view) {
-        MinBftSlot.InView inView = slot.in(view);
+    private void vote(Slot slot, View view) {
+        Slot.InView inView = slot.in(view);
         boolean may = inView.proposal != null
                 && !inView.voted
                 && view.equals(parts.view())
@@ -243,9 +243,9 @@ final class Ordering implements Proposer.Ordering {
     /** The service has judged a prediction. */
     void onJudged(Event.Judged event) {
         values.onJudged();
-        Optional<MinBftSlot> slot = log.find(event.sequenceNumber());
+        Optional<Slot> slot = log.find(event.sequenceNumber());
         if (slot.isPresent()) {
-            MinBftSlot.InView inView = slot.get().in(parts.view());
+            Slot.InView inView = slot.get().in(parts.view());
             if (inView.proposal != null
                     && inView.proposal.message().digest().equals(event.batch())
                     && inView.judgement.answer(event.accepted())) {
@@ -273,7 +273,7 @@ final class Ordering implements Proposer.Ordering {
         if (!log.accepts(prepare.sequenceNumber())) {
             return;
         }
-        MinBftSlot slot = log.slot(prepare.sequenceNumber());
+        Slot slot = log.slot(prepare.sequenceNumber());
         slot.in(prepare.view()).votes.put(commit.replica(), commit.prepareUi().place());
         if (commit.replica().equals(parts.self)) {
             slot.in(prepare.view()).voted = true; // The vote may date from before a restart.
@@ -281,8 +281,8 @@ final class Ordering implements Proposer.Ordering {
         count(slot, prepare.view());
     }
 
-    private void count(MinBftSlot slot, View view) {
-        MinBftSlot.InView inView = slot.in(view);
+    private void count(Slot slot, View view) {
+        Slot.InView inView = slot.in(view);
         if (slot.isCommittedIn(view, parts.quorums.certificate())) {
             values.onCommitted(inView.judgement);
             decide(slot, view, inView.proposal.message().digest());
@@ -290,7 +290,7 @@ final class Ordering implements Proposer.Ordering {
     }
 
     /** Records the committed batch, and halts if a different one is already committed at this position. */
-    private void decide(MinBftSlot slot, View view, Digest digest) {
+    private void decide(Slot slot, View view, Digest digest) {
         if (slot.decided == null) {
             slot.decided = digest;
             parts.effects.report(new Notice.Committed(view, slot.sequenceNumber, digest));

@@ -11,7 +11,7 @@ import dev.quorate.core.smr.Recent;
  * fallen behind would never shrink. The primary therefore lets its proposals commit now and then, and pauses for a quarter of the view
  * timeout. It then works {@value #WORK_FACTOR} times as long, which bounds what a backup gains by lying.
  */
-final class Respite {
+final class CatchUpPause {
     private static final int WORK_FACTOR = 2;
     /** A pause may have spanned an outage. */
     private static final int MOST_TIMEOUTS_OF_WORK = 10;
@@ -29,7 +29,7 @@ final class Respite {
     private long idleTicks;
     private long ticksToWork;
 
-    Respite(Limits limits, Pipeline pipeline, Readings readings) {
+    CatchUpPause(Limits limits, Pipeline pipeline, Readings readings) {
         this.pipeline = pipeline;
         this.readings = readings;
         long timeoutTicks = Math.max(1, limits.ticks(Limit.VIEW_TIMEOUT));

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which starts find a doubt in the store. */
-class StoredDoubtTest {
+class StoredAbstentionTest {
     /** Epoch 0, view 0, up to position 256. */
     private static final Bytes SAMPLE = Bytes.fromHex("000000000000000000000000000000000000000000000100");
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file of a {@link JournalEngine}, open for appending. The store's directory may hold:
+ * The file of a {@link ChangeLogEngine}, open for appending. The store's directory may hold:
  *
  * <ul>
  *   <li>{@code map-journal}: every write since the file was last rewritten.
@@ -39,12 +39,12 @@ import java.util.Optional;
  * <p>The file is rewritten in key order when it exceeds twice its live records plus one log segment, and at startup if anything
  * follows the synced length.
  */
-final class Journal implements Closeable {
+final class ChangeLog implements Closeable {
     /** Where the first group begins. */
     static final long START = 2L * Layout.BLOCK_BYTES;
     /** What a record takes besides its key and value, at most. */
     static final int OVERHEAD_BYTES = EntryFormat.HEADER_BYTES + EntryFormat.ALIGNMENT;
-    /** Has no salt, so that entries can be salvaged without a head. Each entry carries the journal's id instead. */
+    /** Has no salt, so that entries can be salvaged without a head. Each entry carries the change log's id instead. */
     static final EntryFormat FORMAT = new EntryFormat(Bytes.EMPTY, 0);
 
     private static final long MAGIC = 0x71756f726174654aL; // "quorateJ"
@@ -56,7 +56,7 @@ final class Journal implements Closeable {
     /**
      * What tells a torn tail from damage.
      *
-     * @param id random, so that blocks of an earlier journal do not pass for this one's; never negative
+     * @param id random, so that blocks of an earlier change log do not pass for this one's; never negative
      * @param syncedEnd the file was synced at least this far
      */
     record Head(int id, long syncedEnd) {
@@ -70,7 +70,7 @@ final class Journal implements Closeable {
             if (version != Layout.VERSION) {
                 throw new StoreException(
                         StoreException.Reason.UNKNOWN_VERSION,
-                        Layout.JOURNAL + " in " + disk + " has version " + version
+                        Layout.CHANGE_LOG + " in " + disk + " has version " + version
                                 + ", which a later release wrote: run the replica with that release");
             }
             return Optional.of(new Head(in.getInt(), in.getLong()));
@@ -88,31 +88,31 @@ final class Journal implements Closeable {
     private long end;
     private int nextCopy;
 
-    private Journal(DiskFile file, int id, long end) {
+    private ChangeLog(DiskFile file, int id, long end) {
         this.file = file;
         this.id = id;
         this.end = end;
     }
 
-    /** Continues a journal that ends where its head says. */
-    static Journal open(Disk disk, Head head) throws IOException {
-        return new Journal(disk.open(Layout.JOURNAL), head.id(), head.syncedEnd());
+    /** Continues a change log that ends where its head says. */
+    static ChangeLog open(Disk disk, Head head) throws IOException {
+        return new ChangeLog(disk.open(Layout.CHANGE_LOG), head.id(), head.syncedEnd());
     }
 
-    /** Replaces the journal, atomically and durably, with one that holds these records. */
-    static Journal create(Disk disk, List<Change> records) throws IOException {
+    /** Replaces the change log, atomically and durably, with one that holds these records. */
+    static ChangeLog create(Disk disk, List<Change> records) throws IOException {
         byte[] random = new byte[Integer.BYTES];
         disk.fillRandom(random);
         int id = ByteBuffer.wrap(random).getInt() & Integer.MAX_VALUE;
         Head head;
-        try (Journal next = new Journal(disk.create(Layout.NEXT_JOURNAL), id, START)) {
+        try (ChangeLog next = new ChangeLog(disk.create(Layout.NEXT_CHANGE_LOG), id, START)) {
             next.appendInGroups(records);
             next.writeHead();
             next.writeHead();
             next.file.sync();
             head = new Head(id, next.end);
         }
-        disk.rename(Layout.NEXT_JOURNAL, Layout.JOURNAL);
+        disk.rename(Layout.NEXT_CHANGE_LOG, Layout.CHANGE_LOG);
         disk.syncNames();
         return open(disk, head);
     }
@@ -179,7 +179,7 @@ final class Journal implements Closeable {
         return new RawEntry(RawEntry.Kind.RECORD, key.length(), Bytes.wrap(payload.array()));
     }
 
-    /** The change in an entry; empty if no journal has such an entry. */
+    /** The change in an entry; empty if no change log has such an entry. */
     static Optional<Change> decode(long keyLength, byte[] payload) {
         if (keyLength == DELETE) {
             return Optional.of(Change.delete(Bytes.wrap(payload)));

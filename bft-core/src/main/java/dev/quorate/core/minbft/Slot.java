@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * <p>Bound: for each view since the last stable checkpoint one proposal with its batch, and {@code n} votes. Rule 8 of
  * docs/internals/minbft.md bounds the number of these views.
  */
-final class MinBftSlot {
+final class Slot {
     /** The proposal and votes for this position in one view. */
     static final class InView {
         /** The primary's PREPARE; null until it was handled. */
@@ -49,7 +49,7 @@ final class MinBftSlot {
     /** The digest of the committed batch; null until one is committed. */
     Digest decided;
 
-    MinBftSlot(SequenceNumber sequenceNumber) {
+    Slot(SequenceNumber sequenceNumber) {
         this.sequenceNumber = sequenceNumber;
     }
 

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Replica 1 is the second primary, so its tenure has two hundred status intervals. At the least throughput, it needs 31 of them to
  * order a megabyte, and keeps 3 more for the votes.
  */
-class WindDownTest extends TestParts {
+class ProposalDrainTest extends TestParts {
     private static final int MEGABYTE = 1_000_000;
 
     private final List<Batch> proposed = new ArrayList<>();
     private Proposer proposer;
 
-    WindDownTest() {
+    ProposalDrainTest() {
         lead(4);
     }
 
@@ -95,7 +95,7 @@ class WindDownTest extends TestParts {
     @CsvSource({"178, true", "180, false"})
     void aPrimaryCountsOnTheThroughputOfItsView(int age, boolean fits) {
         List<Request> large = List.of(call(1, MEGABYTE).message());
-        repeat(10, () -> parts.windDown.onScheduled(large));
+        repeat(10, () -> parts.drain.onScheduled(large));
         complainAfter(age);
 
         assertThat(proposes(0, MEGABYTE)).isEqualTo(fits);
@@ -128,7 +128,7 @@ class WindDownTest extends TestParts {
     @CsvSource({"16, true", "17, false"})
     void aPrimaryOnNoticeWindsDownOneTimeoutEarly(int ticks, boolean goesOn) {
         lead(7);
-        parts.judge.onAnnounced(MEGABYTE);
+        parts.monitor.onAnnounced(MEGABYTE);
         complainAfter(30);
         pass(ticks);
 

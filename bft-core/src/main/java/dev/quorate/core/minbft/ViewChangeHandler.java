@@ -45,13 +45,13 @@ import java.util.function.Predicate;
  *   <li>Equal ACCEPTs of {@code f+1} replicas make a BEGIN. A replica that has one enters the view.
  * </ol>
  */
-final class ViewChanges {
+final class ViewChangeHandler {
 
     private final ReplicaParts parts;
     private final MinBftParts rules;
-    private final PositionLog<MinBftSlot> log;
+    private final PositionLog<Slot> log;
     private Streams streams;
-    private Ordering ordering;
+    private NormalCase normalCase;
     private Proposer proposer;
 
     /** The known beginnings, with their certificates. */
@@ -84,16 +84,16 @@ final class ViewChanges {
     private boolean entered;
     private long ticksSinceGathered;
 
-    ViewChanges(ReplicaParts parts, MinBftParts rules, PositionLog<MinBftSlot> log) {
+    ViewChangeHandler(ReplicaParts parts, MinBftParts rules, PositionLog<Slot> log) {
         this.parts = parts;
         this.rules = rules;
         this.log = log;
     }
 
-    void set(Streams inOrder, Ordering phases, Proposer batches) {
-        streams = inOrder;
-        ordering = phases;
-        proposer = batches;
+    void connect(Streams streams, NormalCase normalCase, Proposer proposer) {
+        this.streams = streams;
+        this.normalCase = normalCase;
+        this.proposer = proposer;
     }
 
     /** The beginning of a view, if this replica knows it. */
@@ -144,14 +144,14 @@ final class ViewChanges {
         if (parts.inTransit.maySend(peer, InTransit.Topic.SHOWN_VIEW_CHANGES, List.of(parts.view(), gone.size()))) {
             gone.stream()
                     .flatMap(stream -> stream.ofShownView.stream())
-                    .forEach(said -> parts.effects.add(new Effect.Send(peer, said)));
+                    .forEach(certified -> parts.effects.add(new Effect.Send(peer, certified)));
         }
     }
 
     /** A forwarded message acts as a REQ-VIEW-CHANGE for its view, even before its turn. */
     void onArrived(Verified<? extends ReplicaMessage> received) {
         if (received.isForwarded()) {
-            parts.synchronizer.onPeerWish(received.message().replica(), MinMessages.viewOf(received.message()));
+            parts.synchronizer.onPeerViewRequest(received.message().replica(), MinMessages.viewOf(received.message()));
         }
     }
 
@@ -195,10 +195,10 @@ final class ViewChanges {
                         .thenComparingLong(Stream::paddingBytes)
                         .thenComparingInt(stream -> stream.log.size()))
                 .map(stream -> stream.of)
-                .limit(rules.left(parts.quorums))
+                .limit(rules.viewChangeQuorum(parts.quorums))
                 .sorted()
                 .toList();
-        if (quorum.contains(parts.self) && quorum.size() == rules.left(parts.quorums)) {
+        if (quorum.contains(parts.self) && quorum.size() == rules.viewChangeQuorum(parts.quorums)) {
             announced = view;
             quorum.forEach(named -> streams.of(named).relyOn(MinViewChange.class::isInstance));
             streams.send(new MinNewView(parts.self, view, parts.window.low(), quorum));
@@ -279,9 +279,9 @@ final class ViewChanges {
                 .filter(accept -> accept.message().view().equals(view)
                         && accept.message().beginning().equals(digest))
                 .map(Verified::signed)
-                .limit(rules.accepting(parts.quorums))
+                .limit(rules.acceptQuorum(parts.quorums))
                 .toList();
-        if (same.size() == rules.accepting(parts.quorums)) {
+        if (same.size() == rules.acceptQuorum(parts.quorums)) {
             onBegin(parts.sealer.seal(new MinBegin(parts.self, own.get(), same)));
         }
     }
@@ -337,7 +337,7 @@ final class ViewChanges {
      * The message that a peer in {@code itsView} needs to enter this replica's view: the BEGIN, or this replica's
      * ACCEPT.
      */
-    Optional<Verified<? extends Message>> helpFor(View itsView, boolean itWaits) {
+    Optional<Verified<? extends Message>> catchUpMessageFor(View itsView, boolean itWaits) {
         Predicate<View> isNeeded = view -> view.compareTo(itsView) > 0 || (view.equals(itsView) && itWaits);
         Verified<MinBegin> begin = begun.get(parts.view());
         if (begin != null) {
@@ -358,10 +358,10 @@ final class ViewChanges {
     private void enterIfPossible(Beginning beginning) {
         View view = beginning.view();
         if (parts.isPrimary()) {
-            ordering.skipCommitted(beginning);
+            normalCase.skipCommitted(beginning);
         }
         if (parts.isPrimary() && !mayPropose(beginning)) {
-            if (parts.window.low().isAfter(ordering.proposed(view))) {
+            if (parts.window.low().isAfter(normalCase.proposed(view))) {
                 // The batches below the stable checkpoint may be gone everywhere.
                 parts.synchronizer.suspect(Suspicion.LEFT_BEHIND);
             }
@@ -374,12 +374,12 @@ final class ViewChanges {
         SequenceNumber last = beginning.high();
         if (parts.isPrimary()) {
             for (SequenceNumber at : toProposeAgain(beginning)) {
-                ordering.propose(at, batch(at, beginning.demanded(at)).orElseThrow());
+                normalCase.propose(at, batch(at, beginning.demanded(at)).orElseThrow());
             }
-            last = ordering.proposed(view);
+            last = normalCase.proposed(view);
         }
         proposer.continueAfter(last);
-        ordering.voteForHeld();
+        normalCase.voteForHeld();
     }
 
     /** Whether the primary holds all batches that it has to propose again. After a restart it may have to fetch some. */
@@ -392,7 +392,7 @@ final class ViewChanges {
     /** The positions of a beginning that the primary has not dealt with yet. Void ones need no proposal. */
     private List<SequenceNumber> toProposeAgain(Beginning beginning) {
         List<SequenceNumber> positions = new ArrayList<>();
-        for (SequenceNumber at = ordering.proposed(beginning.view()).next();
+        for (SequenceNumber at = normalCase.proposed(beginning.view()).next();
                 !at.isAfter(beginning.high());
                 at = parts.window.endOf(at, beginning.demanded(at)).next()) {
             positions.add(at);
@@ -400,8 +400,8 @@ final class ViewChanges {
         return positions;
     }
 
-    /** Whether a view has been entered since the last call. */
-    boolean hasEntered() {
+    /** Returns whether a view has been entered since the last call. */
+    boolean consumeViewEntered() {
         boolean was = entered;
         entered = false;
         return was;

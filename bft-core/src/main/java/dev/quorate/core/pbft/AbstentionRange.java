@@ -18,17 +18,17 @@ import java.util.Optional;
 /**
  * Where a replica may have sent a PRE-PREPARE or a PREPARE that a crash has taken from its store (docs/internals/pbft.md, "Abstention after a crash").
  * A replica votes only in a view whose NEW-VIEW is durable, and within the window of a durable STABLE. So this covers all that it
- * may have forgotten, and all that is left of an earlier doubt.
+ * may have forgotten, and all that is left of an earlier range.
  *
  * @param epoch its code
  * @param upTo the end of the window
  */
-public record Doubt(long epoch, View view, SequenceNumber upTo) {
+public record AbstentionRange(long epoch, View view, SequenceNumber upTo) {
     /** The name of its cell in the store. */
     public static final String CELL = "doubt";
 
-    /** The doubt of a replica that has crashed, and has these records of its epoch. */
-    public static Doubt after(List<Verified<? extends Message>> records, ClusterConfig config) {
+    /** The range of a replica that has crashed, and has these records of its epoch. */
+    public static AbstentionRange after(List<Verified<? extends Message>> records, ClusterConfig config) {
         long view = 0;
         long stable = config.epoch().begin().value();
         for (Verified<? extends Message> record : records) {
@@ -38,18 +38,19 @@ public record Doubt(long epoch, View view, SequenceNumber upTo) {
                 stable = Math.max(stable, proof.certificate().sequenceNumber().value());
             }
         }
-        return new Doubt(
+        return new AbstentionRange(
                 config.epoch().code(),
                 new View(view),
                 new SequenceNumber(stable).plus(config.limits().get(Limit.WINDOW)));
     }
 
-    /** The doubt in a store's cells, if it concerns this epoch. */
-    public static Optional<Doubt> in(Map<String, Bytes> cells, Epoch epoch) {
+    /** The range in a store's cells, if it concerns this epoch. */
+    public static Optional<AbstentionRange> in(Map<String, Bytes> cells, Epoch epoch) {
         return Optional.ofNullable(cells.get(CELL))
                 .map(Bytes::unsafeBuffer)
-                .map(cell -> new Doubt(cell.getLong(), new View(cell.getLong()), new SequenceNumber(cell.getLong())))
-                .filter(doubt -> doubt.epoch == epoch.code());
+                .map(cell -> new AbstentionRange(
+                        cell.getLong(), new View(cell.getLong()), new SequenceNumber(cell.getLong())))
+                .filter(range -> range.epoch == epoch.code());
     }
 
     /** The value of its cell. */

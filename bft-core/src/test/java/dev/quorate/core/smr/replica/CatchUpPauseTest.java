@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RespiteTest {
+class CatchUpPauseTest {
     private static final SequenceNumber EXECUTED = new SequenceNumber(100);
 
     private final Pipeline pipeline = new Pipeline(8, Duration.ofSeconds(1), false);
     private final Readings readings = new Readings(Limits.defaults());
-    private Respite respite = new Respite(Limits.defaults(), pipeline, readings);
+    private CatchUpPause catchUpPause = new CatchUpPause(Limits.defaults(), pipeline, readings);
 
     private void pass(int ticks) {
         IntStream.range(0, ticks).forEach(tick -> tickAt(EXECUTED));
@@ -25,13 +25,13 @@ class RespiteTest {
 
     private void tickAt(SequenceNumber executed) {
         readings.onTick();
-        respite.onTick(executed);
+        catchUpPause.onTick(executed);
     }
 
     private void reportLagOnFullWindow() {
         pipeline.onProposed(EXECUTED.plus(1), 0, 50_000, Long.MAX_VALUE);
         pipeline.onProposed(EXECUTED.plus(2), 0, 50_000, Long.MAX_VALUE);
-        respite.onPeerExecuted(SequenceNumber.ZERO);
+        catchUpPause.onPeerExecuted(SequenceNumber.ZERO);
     }
 
     @Test
@@ -40,7 +40,7 @@ class RespiteTest {
         pass(2);
         reportLagOnFullWindow();
 
-        assertThat(respite.isRunning()).isFalse();
+        assertThat(catchUpPause.isRunning()).isFalse();
     }
 
     @Test
@@ -50,22 +50,23 @@ class RespiteTest {
         pass(5);
         pipeline.startOver();
         pass(2);
-        assertThat(respite.isRunning()).isTrue();
+        assertThat(catchUpPause.isRunning()).isTrue();
 
         pass(1);
-        assertThat(respite.isRunning()).isFalse();
+        assertThat(catchUpPause.isRunning()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000})
     void aBackupThatAlwaysClaimsToLagTakesAThirdOfTheTime(int viewTimeoutMillis) {
-        respite = new Respite(Limits.defaults().with(Limit.VIEW_TIMEOUT, viewTimeoutMillis), pipeline, readings);
+        catchUpPause =
+                new CatchUpPause(Limits.defaults().with(Limit.VIEW_TIMEOUT, viewTimeoutMillis), pipeline, readings);
         int paused = 0;
         for (int tick = 0; tick < 90; tick++) {
             pass(1);
             reportLagOnFullWindow();
             pipeline.startOver();
-            paused += respite.isRunning() ? 1 : 0;
+            paused += catchUpPause.isRunning() ? 1 : 0;
         }
 
         assertThat(paused).isEqualTo(30);
@@ -78,9 +79,9 @@ class RespiteTest {
         pass(10_000);
         pipeline.startOver();
         pass(110);
-        assertThat(respite.isRunning()).isFalse();
+        assertThat(catchUpPause.isRunning()).isFalse();
 
         reportLagOnFullWindow();
-        assertThat(respite.isRunning()).isTrue();
+        assertThat(catchUpPause.isRunning()).isTrue();
     }
 }

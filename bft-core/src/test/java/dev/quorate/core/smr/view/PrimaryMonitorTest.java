@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What replica 1 holds against the primary. The timeout is ten status intervals of 100 ms, and a short tenure thirty. */
-class PrimaryJudgeTest extends TestParts {
+class PrimaryMonitorTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
     private static final int TENURE = 30;
 
-    private final PrimaryJudge judge = parts.judge;
+    private final PrimaryMonitor judge = parts.monitor;
     private long scheduled;
     private long finished;
 
@@ -38,7 +38,7 @@ class PrimaryJudgeTest extends TestParts {
     }
 
     private void tick(boolean isReady, long waited) {
-        judge.onTick(new PrimaryJudge.Progress(seq(scheduled), seq(finished), isReady, waited));
+        judge.onTick(new PrimaryMonitor.Progress(seq(scheduled), seq(finished), isReady, waited));
     }
 
     private boolean asksAfterComplaint(long lateMillis, long bytes) {
@@ -62,8 +62,8 @@ class PrimaryJudgeTest extends TestParts {
     @CsvSource({"4, 100000, 10", "4, 1000000, 35", "4, 2000000000, 36", "10, 1000000, 60"})
     void aReservationExcusesTheSilenceInWhichItsCopiesCrossAThinLink(int n, long bytes, int ticks) {
         use(n, SMALL);
-        parts.judge.onAnnounced(bytes);
-        Runnable silence = () -> parts.judge.onTick(new PrimaryJudge.Progress(seq(0), seq(0), true, 99));
+        parts.monitor.onAnnounced(bytes);
+        Runnable silence = () -> parts.monitor.onTick(new PrimaryMonitor.Progress(seq(0), seq(0), true, 99));
 
         assertThat(asks(() -> repeat(ticks - 1, silence))).isFalse();
         assertThat(asks(silence)).isTrue();

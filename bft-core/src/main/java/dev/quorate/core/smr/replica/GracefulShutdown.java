@@ -10,16 +10,16 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
- * to {@linkplain CheckpointPolicy pad} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
+ * to {@linkplain CheckpointPolicy fill the positions} up to the next checkpoint, and waits until that is stable and in its store. Nobody is blamed if that fails:
  * then {@link ReplayCheck} guards the replay.
  */
-final class OrderlyStop {
+final class GracefulShutdown {
     private final ReplicaParts parts;
 
     /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
     private SequenceNumber last;
 
-    OrderlyStop(ReplicaParts parts) {
+    GracefulShutdown(ReplicaParts parts) {
         this.parts = parts;
     }
 

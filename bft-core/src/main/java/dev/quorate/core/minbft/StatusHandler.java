@@ -10,7 +10,7 @@ import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.ReplicaMessage;
-import dev.quorate.core.minbft.ViewChanges.Name;
+import dev.quorate.core.minbft.ViewChangeHandler.Name;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.InTransit;
@@ -35,7 +35,7 @@ import java.util.TreeSet;
  * <p>Budget: at most {@value #MESSAGES} messages and about one frame's worth of bytes per peer and status interval.
  * {@link Padding} gets much less.
  */
-final class MinStatusHandler implements Retransmission.Progress {
+final class StatusHandler implements Retransmission.Progress {
     static final int MESSAGES = 512;
     private static final int WANTED = 64;
     private static final int SMALL_BYTES = 1 << 10;
@@ -64,9 +64,9 @@ final class MinStatusHandler implements Retransmission.Progress {
     private record Lack(long handled, List<Name> named, List<Name> gaps) {}
 
     private final ReplicaParts parts;
-    private final PositionLog<MinBftSlot> log;
+    private final PositionLog<Slot> log;
     private final Streams streams;
-    private final ViewChanges viewChanges;
+    private final ViewChangeHandler viewChanges;
     private final Retransmission retransmission;
     private final Padding padding;
     private final long answerBytes;
@@ -89,7 +89,7 @@ final class MinStatusHandler implements Retransmission.Progress {
     private Lack lack;
     private int turn;
 
-    MinStatusHandler(ReplicaParts parts, PositionLog<MinBftSlot> log, Streams streams, ViewChanges viewChanges) {
+    StatusHandler(ReplicaParts parts, PositionLog<Slot> log, Streams streams, ViewChangeHandler viewChanges) {
         this.parts = parts;
         this.log = log;
         this.streams = streams;
@@ -156,7 +156,7 @@ final class MinStatusHandler implements Retransmission.Progress {
         padding.onStatus(status);
         retransmission.onPeerExecuted(status.replica(), status.executed());
         retransmission.sendCheckpoints(peer, status.stable());
-        viewChanges.helpFor(status.view(), status.waiting()).ifPresent(help -> send(peer, help));
+        viewChanges.catchUpMessageFor(status.view(), status.waiting()).ifPresent(help -> send(peer, help));
         for (Stream stream : streams.all()) {
             long theirs = status.handled().get(stream.of.value());
             fetches.get(stream.of.value()).onClaim(peer, theirs);
