@@ -9,7 +9,6 @@ import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.replica.ReplicaParts;
-import dev.quorate.core.smr.replica.Retransmission;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import java.util.LinkedHashMap;
@@ -59,7 +58,7 @@ final class OrderedStarts {
         this.streams = streams;
         this.oldCopy = oldCopy;
         this.begin = parts.epochEnd.begin().sequenceNumber();
-        this.repeating = new BackOff(Retransmission.idleTicks(parts.limits));
+        this.repeating = new BackOff(BackOff.idleTicks(parts.limits));
         checkpoints.connect(streams::positionsAfter);
     }
 

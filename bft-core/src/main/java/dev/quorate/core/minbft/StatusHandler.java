@@ -100,9 +100,9 @@ final class StatusHandler implements Retransmission.Progress {
         this.namedFetches = streams.all().stream()
                 .map(stream -> new StreamFetch(parts, stream))
                 .toList();
-        this.retransmission = new Retransmission(parts, this);
+        this.retransmission = parts.newRetransmission(this);
         this.padding = new Padding(parts, log, streams.own());
-        this.fetching = new BackOff(Retransmission.idleTicks(parts.limits));
+        this.fetching = new BackOff(BackOff.idleTicks(parts.limits));
         this.answerBytes = parts.limits.maxBatchMessageBytes();
     }
 

@@ -37,7 +37,7 @@ final class StatusHandler implements Retransmission.Progress {
     StatusHandler(PbftState state, ViewChangeHandler viewChanges) {
         this.state = state;
         this.viewChanges = viewChanges;
-        this.retransmission = new Retransmission(state.parts, this);
+        this.retransmission = state.parts.newRetransmission(this);
     }
 
     Retransmission retransmission() {

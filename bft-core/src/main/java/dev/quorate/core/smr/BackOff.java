@@ -1,5 +1,8 @@
 package dev.quorate.core.smr;
 
+import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+
 /**
  * Decides when to resend: after 1 status interval, 2, 4 and so on, up to the longest gap. The message may already be on
  * its way, in a congested queue. Not thread-safe.
@@ -26,5 +29,10 @@ public final class BackOff {
     /** Whether it is time to repeat what has been waiting for {@code ticks} status intervals. */
     public static boolean isDue(long ticks, long longestTicks) {
         return ticks > longestTicks ? ticks % longestTicks == 0 : Long.bitCount(ticks) == 1;
+    }
+
+    /** How many status intervals make an idle one: nothing is repeated more rarely than that. */
+    public static long idleTicks(Limits limits) {
+        return Math.max(1, limits.ticks(Limit.IDLE_STATUS_INTERVAL));
     }
 }

@@ -1,12 +1,21 @@
 package dev.quorate.core.smr.replica;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.ReqCheckpoint;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.ReplayCheck;
+import dev.quorate.core.smr.view.Synchronizer;
+import dev.quorate.core.wire.Sealer;
+import java.util.function.Supplier;
 
 /**
  * Lets a replica stop with nothing to replay, so that it can start again with another version of its service. It asks the primary
@@ -14,13 +23,44 @@ import dev.quorate.core.smr.execution.ReplayCheck;
  * then {@link ReplayCheck} guards the replay.
  */
 final class GracefulShutdown {
-    private final ReplicaParts parts;
+    private final ReplicaId self;
+    private final Limits limits;
+    private final Sealer sealer;
+    private final Effects effects;
+    private final Window window;
+    private final Execution execution;
+    private final Checkpoints checkpoints;
+    private final Synchronizer synchronizer;
+    private final Supplier<Mode> mode;
+    private final UiBudget budget;
+    private final CheckpointPolicy checkpointPolicy;
 
     /** The position that the checkpoint has to cover; null unless this replica waits to stop. */
     private SequenceNumber last;
 
-    GracefulShutdown(ReplicaParts parts) {
-        this.parts = parts;
+    GracefulShutdown(
+            ReplicaId self,
+            Limits limits,
+            Sealer sealer,
+            Effects effects,
+            Window window,
+            Execution execution,
+            Checkpoints checkpoints,
+            Synchronizer synchronizer,
+            Supplier<Mode> mode,
+            UiBudget budget,
+            CheckpointPolicy checkpointPolicy) {
+        this.self = self;
+        this.limits = limits;
+        this.sealer = sealer;
+        this.effects = effects;
+        this.window = window;
+        this.execution = execution;
+        this.checkpoints = checkpoints;
+        this.synchronizer = synchronizer;
+        this.mode = mode;
+        this.budget = budget;
+        this.checkpointPolicy = checkpointPolicy;
     }
 
     // --- the replica that stops
@@ -33,48 +73,47 @@ final class GracefulShutdown {
 
     /** Repeated in each status interval: the request may have been lost or put off, or the primary replaced. */
     void ask() {
-        if (last == null || !last.isAfter(parts.window.low())) {
+        if (last == null || !last.isAfter(window.low())) {
             return;
         }
-        ReqCheckpoint request = new ReqCheckpoint(parts.self, last);
-        if (parts.synchronizer.isPrimary()) {
+        ReqCheckpoint request = new ReqCheckpoint(self, last);
+        if (synchronizer.isPrimary()) {
             onRequest(request);
         } else {
-            parts.effects.add(new Effect.Send(parts.synchronizer.primary(), parts.sealer.seal(request)));
+            effects.add(new Effect.Send(synchronizer.primary(), sealer.seal(request)));
         }
     }
 
     /** After every event: reports once that the replica may stop. One that has lost its store has nothing to replay. */
     void reportIfReady() {
-        if (last != null && (parts.mode.get() == Mode.REJOINING || isCovered())) {
+        if (last != null && (mode.get() == Mode.REJOINING || isCovered())) {
             last = null;
-            parts.effects.report(new Notice.ReadyToStop(parts.window.low()));
+            effects.report(new Notice.ReadyToStop(window.low()));
         }
     }
 
     /** Whether the checkpoint that has just become stable is the one for which this replica waits to stop. */
     boolean endsWithNewCheckpoint(SequenceNumber stableBefore) {
-        return last != null && last.isAfter(stableBefore) && !last.isAfter(parts.window.low());
+        return last != null && last.isAfter(stableBefore) && !last.isAfter(window.low());
     }
 
     private boolean isCovered() {
-        return !last.isAfter(parts.window.low())
-                && !last.isAfter(parts.checkpoints.states().stored());
+        return !last.isAfter(window.low()) && !last.isAfter(checkpoints.states().stored());
     }
 
     // --- the primary
 
     void onRequest(ReqCheckpoint request) {
         SequenceNumber at = request.sequenceNumber();
-        if (!parts.synchronizer.isPrimary() || !parts.window.contains(at)) {
+        if (!synchronizer.isPrimary() || !window.contains(at)) {
             return;
         }
         // Never beyond the checkpoint after what is in flight, whatever position a faulty replica names.
         // Without a budget nothing is in flight, and repeated requests must not spend the reserve.
-        int ahead = parts.budget.permitsOrdering() ? parts.limits.get(Limit.PIPELINE_DEPTH) : 0;
-        SequenceNumber underWay = parts.execution.scheduled().plus(ahead);
+        int ahead = budget.permitsOrdering() ? limits.get(Limit.PIPELINE_DEPTH) : 0;
+        SequenceNumber underWay = execution.scheduled().plus(ahead);
         if (!at.isAfter(underWay)) {
-            parts.checkpointPolicy.request(CheckpointPolicy.Reason.STOP, at);
+            checkpointPolicy.request(CheckpointPolicy.Reason.STOP, at);
         }
     }
 }

@@ -50,16 +50,16 @@ public final class ProposedBytes {
 
     /** Counts a proposal of the current view's primary. */
     public void add(View current, SequenceNumber at, int length) {
+        if (!current.equals(view)) {
+            view = current;
+            bytes.clear();
+        }
         bytes.put(section(at), in(current, at) + Footprint.of(length));
         bytes.headMap(section(at) - sections, true).clear();
     }
 
     private long in(View current, SequenceNumber at) {
-        if (!current.equals(view)) {
-            view = current;
-            bytes.clear();
-        }
-        return bytes.getOrDefault(section(at), 0L);
+        return current.equals(view) ? bytes.getOrDefault(section(at), 0L) : 0;
     }
 
     private long section(SequenceNumber at) {

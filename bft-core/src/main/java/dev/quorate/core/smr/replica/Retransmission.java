@@ -10,14 +10,26 @@ import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Stable;
+import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.BackOff;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.InTransit;
 import dev.quorate.core.smr.InTransit.Topic;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.Window;
+import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.execution.CatchUp;
+import dev.quorate.core.smr.execution.EpochEnd;
+import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.execution.Rejoins;
+import dev.quorate.core.smr.request.RequestPool;
+import dev.quorate.core.smr.view.PrimaryMonitor;
 import dev.quorate.core.smr.view.Synchronizer;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides when a replica sends its status, and resends the messages common to all protocols. Queues to slow peers are
@@ -54,7 +66,24 @@ public final class Retransmission {
             SequenceNumber highestSeenElsewhere,
             long position) {}
 
-    private final ReplicaParts parts;
+    private final ReplicaId self;
+    private final Limits limits;
+    private final QuorumSystem quorums;
+    private final Sealer sealer;
+    private final Effects effects;
+    private final InTransit inTransit;
+    private final Window window;
+    private final EpochEnd epochEnd;
+    private final Execution execution;
+    private final CatchUp catchUp;
+    private final Rejoins rejoins;
+    private final Checkpoints checkpoints;
+    private final Synchronizer synchronizer;
+    private final RequestPool pool;
+    private final PrimaryMonitor monitor;
+    private final Laggards laggards;
+    private final Pacing pacing;
+    private final BooleanSupplier isBusy;
     private final Progress progress;
     private final long idleTicks;
 
@@ -64,27 +93,58 @@ public final class Retransmission {
     private long ticksSinceStatus;
     private boolean announced;
 
-    public Retransmission(ReplicaParts parts, Progress progress) {
-        this.parts = parts;
+    public Retransmission(
+            ReplicaId self,
+            Limits limits,
+            QuorumSystem quorums,
+            Sealer sealer,
+            Effects effects,
+            InTransit inTransit,
+            Window window,
+            EpochEnd epochEnd,
+            Execution execution,
+            CatchUp catchUp,
+            Rejoins rejoins,
+            Checkpoints checkpoints,
+            Synchronizer synchronizer,
+            RequestPool pool,
+            PrimaryMonitor monitor,
+            Laggards laggards,
+            Pacing pacing,
+            BooleanSupplier isBusy,
+            Progress progress) {
+        this.self = self;
+        this.limits = limits;
+        this.quorums = quorums;
+        this.sealer = sealer;
+        this.effects = effects;
+        this.inTransit = inTransit;
+        this.window = window;
+        this.epochEnd = epochEnd;
+        this.execution = execution;
+        this.catchUp = catchUp;
+        this.rejoins = rejoins;
+        this.checkpoints = checkpoints;
+        this.synchronizer = synchronizer;
+        this.pool = pool;
+        this.monitor = monitor;
+        this.laggards = laggards;
+        this.pacing = pacing;
+        this.isBusy = isBusy;
         this.progress = progress;
-        this.idleTicks = idleTicks(parts.limits);
+        this.idleTicks = BackOff.idleTicks(limits);
         this.backOff = new BackOff(idleTicks);
     }
 
-    /** How many status intervals make an idle one: nothing is repeated more rarely than that. */
-    public static long idleTicks(Limits limits) {
-        return Math.max(1, limits.ticks(Limit.IDLE_STATUS_INTERVAL));
-    }
-
     public void start() {
-        parts.effects.add(new Effect.StartTimer(TIMER, parts.limits.period(Limit.STATUS_INTERVAL)));
+        effects.add(new Effect.StartTimer(TIMER, limits.period(Limit.STATUS_INTERVAL)));
     }
 
     /** A new channel: whatever was in flight to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
-        if (parts.rejoins.isRejoinDelayed()) {
+        if (rejoins.isRejoinDelayed()) {
             // Any message of an epoch that is over draws its HANDOVER, which may save a renewal of the USIG.
-            send(peer, parts.sealer.seal(new FetchCommitted(parts.self, parts.execution.executed())));
+            send(peer, sealer.seal(new FetchCommitted(self, execution.executed())));
         } else {
             send(peer, progress.status());
         }
@@ -99,17 +159,17 @@ public final class Retransmission {
         announced = false;
         ticksSinceStatus++;
 
-        boolean lacks = lacksSomething() && !parts.mode.isBusy();
+        boolean lacks = lacksSomething() && !isBusy.getAsBoolean();
         // Asked even while it moves, so that a probe is in flight when it stops.
         boolean isLate = lacks
                 && mayComeFromPrimary(
                         Topic.OWN_PROGRESS,
-                        List.of(parts.view(), parts.synchronizer.isActive(), parts.execution.executed()));
+                        List.of(synchronizer.view(), synchronizer.isActive(), execution.executed()));
         boolean stuck = lacks && !moves;
         if (stuck ? !isLate && hasHadAnswers() && backOff.isDue(hasChanged()) : ticksSinceStatus >= idleTicks) {
             broadcast();
             if (stuck) {
-                parts.catchUp.ask();
+                catchUp.ask();
             }
         }
         start();
@@ -117,7 +177,7 @@ public final class Retransmission {
 
     /** Whether the peers have had time to answer the last STATUS. Slow machines would otherwise do nothing else. */
     private boolean hasHadAnswers() {
-        return ticksSinceStatus >= Math.min(idleTicks, 2 * (parts.inTransit.commonRoundTrip(parts.quorums.f()) - 1));
+        return ticksSinceStatus >= Math.min(idleTicks, 2 * (inTransit.commonRoundTrip(quorums.f()) - 1));
     }
 
     private boolean hasChanged() {
@@ -128,15 +188,14 @@ public final class Retransmission {
 
     /** The large messages come from the primary. Peers cannot see that link, and would send them a second time. */
     public boolean mayComeFromPrimary(Topic topic, Object situation) {
-        Synchronizer views = parts.synchronizer;
-        return !views.isPrimary()
-                && views.isConnected(views.primary())
-                && !parts.inTransit.isOverdue(
-                        views.primary(),
+        return !synchronizer.isPrimary()
+                && synchronizer.isConnected(synchronizer.primary())
+                && !inTransit.isOverdue(
+                        synchronizer.primary(),
                         topic,
                         situation,
-                        views.timeoutTicks() + parts.monitor.ticksForProposal(),
-                        views.tenureTicks() + parts.monitor.ticksForProposal());
+                        synchronizer.timeoutTicks() + monitor.ticksForProposal(),
+                        synchronizer.tenureTicks() + monitor.ticksForProposal());
     }
 
     /** Broadcasts the status now, but only once in an interval. */
@@ -149,63 +208,63 @@ public final class Retransmission {
 
     private void broadcast() {
         // Peers count whoever sends a STATUS as healthy, unless it also sends a REJOIN.
-        if (!parts.rejoins.isRejoinDelayed()) {
-            parts.effects.add(new Effect.Broadcast(progress.status()));
+        if (!rejoins.isRejoinDelayed()) {
+            effects.add(new Effect.Broadcast(progress.status()));
         }
         ticksSinceStatus = 0;
     }
 
     private Situation situation() {
         return new Situation(
-                parts.view(),
-                parts.synchronizer.isActive(),
-                parts.synchronizer.isGathering(),
-                parts.execution.executed(),
-                parts.window.low(),
+                synchronizer.view(),
+                synchronizer.isActive(),
+                synchronizer.isGathering(),
+                execution.executed(),
+                window.low(),
                 highestSeenElsewhere,
                 progress.position());
     }
 
     private boolean lacksSomething() {
-        SequenceNumber executed = parts.execution.executed();
-        return !parts.synchronizer.isActive()
+        SequenceNumber executed = execution.executed();
+        return !synchronizer.isActive()
                 || progress.reachesBeyond(executed)
                 || highestSeenElsewhere.isAfter(executed)
-                || parts.window.low().isAfter(executed)
-                || !parts.pool.isEmpty();
+                || window.low().isAfter(executed)
+                || !pool.isEmpty();
     }
 
     /** A peer's status says that it has executed up to {@code executed}. */
     public void onPeerExecuted(ReplicaId peer, SequenceNumber executed) {
-        parts.laggards.onPeerExecuted(peer, executed);
-        parts.catchUpPause.onPeerExecuted(executed);
+        laggards.onPeerExecuted(peer, executed);
+        pacing.onPeerExecuted(executed);
         // Ignore claims beyond the window. A lie then costs only an occasional STATUS.
-        if (!executed.isAfter(parts.window.high()) && executed.isAfter(highestSeenElsewhere)) {
+        if (!executed.isAfter(window.high()) && executed.isAfter(highestSeenElsewhere)) {
             highestSeenElsewhere = executed;
         }
     }
 
     /** Helps a peer advance from {@code stable} to this replica's stable checkpoint and to later ones. */
     public void sendCheckpoints(ReplicaId peer, SequenceNumber stable) {
-        if (parts.window.low().isAfter(stable)) {
+        if (window.low().isAfter(stable)) {
             prove(peer);
         }
         // Any of these may have been lost, and with f faulty replicas every correct vote is needed.
-        List<Verified<Checkpoint>> votes = List.copyOf(parts.checkpoints.ownVotes(stable));
-        if (!votes.isEmpty() && parts.inTransit.maySend(peer, Topic.CHECKPOINTS, parts.window.low())) {
+        List<Verified<Checkpoint>> votes = List.copyOf(checkpoints.ownVotes(stable));
+        if (!votes.isEmpty() && inTransit.maySend(peer, Topic.CHECKPOINTS, window.low())) {
             votes.forEach(vote -> send(peer, vote));
         }
     }
 
     /** Shows a peer the stable checkpoint. The state with which the epoch began needs no proof. */
     public void prove(ReplicaId peer) {
-        if (parts.window.low().isAfter(parts.epochEnd.begin().sequenceNumber())
-                && parts.inTransit.maySend(peer, Topic.STABLE, parts.window.low())) {
-            send(peer, parts.sealer.seal(new Stable(parts.self, parts.checkpoints.certificate())));
+        if (window.low().isAfter(epochEnd.begin().sequenceNumber())
+                && inTransit.maySend(peer, Topic.STABLE, window.low())) {
+            send(peer, sealer.seal(new Stable(self, checkpoints.certificate())));
         }
     }
 
     private void send(ReplicaId peer, Verified<? extends Message> message) {
-        parts.effects.add(new Effect.Send(peer, message));
+        effects.add(new Effect.Send(peer, message));
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 public final class BareReplica extends BaseReplica {
     private final ClusterConfig config;
     private final Consumer<View> onLeft;
-    private final Retransmission retransmission = new Retransmission(parts, new Retransmission.Progress() {
+    private final Retransmission retransmission = parts.newRetransmission(new Retransmission.Progress() {
         @Override
         public Verified<Status> status() {
             return parts.sealer.seal(new Status(parts.self, parts.view(), false, parts.window.low(), ordered()));

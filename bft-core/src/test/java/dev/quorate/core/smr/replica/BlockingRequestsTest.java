@@ -32,21 +32,21 @@ class BlockingRequestsTest extends TestParts {
         "half a timeout blocks nobody,            5,  true,  100,     0"
     })
     void theGapIsForTheOthers(String name, int tookTicks, boolean haveOthersWaited, int openBytes, int gapTicks) {
-        parts.blocking.onProposed(LARGE);
-        repeat(tookTicks, parts.blocking::onTick);
+        parts.pacing.blocking.onProposed(LARGE);
+        repeat(tookTicks, parts.pacing.blocking::onTick);
         if (haveOthersWaited) {
             parts.pool.offer(request(1, 1, 1), 0);
         }
-        parts.blocking.onScheduled(List.of(LARGE));
+        parts.pacing.blocking.onScheduled(List.of(LARGE));
         if (openBytes > 0) {
-            parts.pipeline.onProposed(seq(1), 0, openBytes, Long.MAX_VALUE);
+            parts.pacing.pipeline.onProposed(seq(1), 0, openBytes, Long.MAX_VALUE);
         }
-        assertThat(parts.blocking.holdsBack(LARGE.client(), 100)).isFalse();
-        assertThat(parts.blocking.holdsBack(new ClientId(1), MEGABYTE)).isFalse();
+        assertThat(parts.pacing.blocking.holdsBack(LARGE.client(), 100)).isFalse();
+        assertThat(parts.pacing.blocking.holdsBack(new ClientId(1), MEGABYTE)).isFalse();
 
         int ticks = 0;
-        for (; ticks < 1_000 && parts.blocking.holdsBack(LARGE.client(), MEGABYTE); ticks++) {
-            parts.blocking.onTick();
+        for (; ticks < 1_000 && parts.pacing.blocking.holdsBack(LARGE.client(), MEGABYTE); ticks++) {
+            parts.pacing.blocking.onTick();
         }
 
         assertThat(ticks).isEqualTo(gapTicks);

@@ -110,7 +110,7 @@ class CheckpointPolicyTest extends TestParts {
 
         repeat((int) parts.synchronizer.timeoutTicks() + 2, () -> {
             parts.pool.tick();
-            bare.waits.onTick(seq(0));
+            parts.waits.onTick(seq(0));
         });
 
         assertThat(parts.synchronizer.suspectsAlone()).isTrue();

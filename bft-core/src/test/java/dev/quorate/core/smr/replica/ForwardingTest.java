@@ -27,7 +27,7 @@ class ForwardingTest extends TestParts {
 
     ForwardingTest() {
         use(4, Limits.defaults());
-        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {}, false);
     }
 
     /** The sessions of the requests that go out when one request of each of so many sessions arrives. */
@@ -52,7 +52,7 @@ class ForwardingTest extends TestParts {
                 count,
                 () -> sessions.addAll(sessionsIn(step(() -> {
                     parts.pool.tick();
-                    bare.forwarding.onTick(false);
+                    parts.forwarding.onTick(false);
                 }))));
         return sessions;
     }
@@ -73,7 +73,7 @@ class ForwardingTest extends TestParts {
     @Test
     void manyClientsShareFourSessionsWorth() {
         use(ConfigAndKeys.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
-        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {}, false);
 
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
     }
@@ -148,7 +148,7 @@ class ForwardingTest extends TestParts {
         assertThat(arrive(1, 10)).hasSize(1);
         List<Integer> shownAt = new ArrayList<>();
         for (int tick = 0; tick <= 60; tick++) {
-            if (!step(() -> bare.forwarding.onTick(false))
+            if (!step(() -> parts.forwarding.onTick(false))
                     .of(Effect.Broadcast.class)
                     .isEmpty()) {
                 shownAt.add(tick);
@@ -163,7 +163,7 @@ class ForwardingTest extends TestParts {
         assertThat(arrive(2, 1_000_000)).isEmpty();
         Runnable ordering = () -> {
             parts.pool.tick();
-            bare.forwarding.onTick(true);
+            parts.forwarding.onTick(true);
         };
 
         assertThat(sessionsIn(step(() -> repeat(200, ordering)))).isEmpty();
@@ -195,7 +195,7 @@ class ForwardingTest extends TestParts {
 
         Step step = step(() -> repeat(5, () -> {
             parts.pool.tick();
-            bare.forwarding.onTick(true);
+            parts.forwarding.onTick(true);
         }));
 
         assertThat(sessionsIn(step)).containsExactly(1L);
@@ -206,7 +206,7 @@ class ForwardingTest extends TestParts {
         arrive(1, 100_000);
         repeat(10, () -> {
             parts.pool.tick();
-            bare.forwarding.onTick(true);
+            parts.forwarding.onTick(true);
         });
 
         assertThat(recipientsIn(49)).containsOnly(id(0));
@@ -216,7 +216,7 @@ class ForwardingTest extends TestParts {
     private List<ReplicaId> recipientsIn(int ticks) {
         Step step = step(() -> repeat(ticks, () -> {
             parts.pool.tick();
-            bare.forwarding.onTick(false);
+            parts.forwarding.onTick(false);
         }));
         return step.of(Effect.Send.class).stream().map(Effect.Send::to).toList();
     }
@@ -258,7 +258,7 @@ class ForwardingTest extends TestParts {
 
     private void useProbes() {
         use(keys, new CommonParts());
-        requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {}, false);
     }
 
     private void primaryAnswersProbe() {
@@ -321,7 +321,7 @@ class ForwardingTest extends TestParts {
 
     private long copiesToBackups(int ticks) {
         Runnable tick = () -> {
-            bare.forwarding.onTick(false);
+            parts.forwarding.onTick(false);
             parts.pool.tick();
         };
         return step(() -> repeat(ticks, tick)).of(Effect.Send.class).stream()

@@ -68,7 +68,7 @@ class ModeStepsTest extends TestParts {
     void aReplicaThatStaysBehindSupportsAClientThatComplains() {
         stable(4);
         ticks(29);
-        bare.waits.onComplaint(new Complaint(new ClientId(0), 1000, 0));
+        parts.waits.onComplaint(new Complaint(new ClientId(0), 1000, 0));
         assertThat(step().sent(ReqViewChange.class)).isEmpty();
 
         assertThat(ticks(1).sent(ReqViewChange.class)).hasSize(1);
@@ -87,7 +87,7 @@ class ModeStepsTest extends TestParts {
     }
 
     private void assertThatARepetitionAfterATenureCounts(int number) {
-        RequestHandler requests = new RequestHandler(parts, bare.waits, bare.forwarding, () -> {}, false);
+        RequestHandler requests = new RequestHandler(parts, () -> {}, false);
         Runnable send = () -> requests.onRequest(request(0, 1, number));
         send.run();
         assertThat(ticks(30).sent(ReqViewChange.class)).isEmpty();
@@ -169,8 +169,7 @@ class ModeStepsTest extends TestParts {
     @Test
     void l1ARepeatedRequestIsAnsweredOnceInAnIntervalAndShowsPeersWhereTheReplicaIs() {
         List<String> announced = new ArrayList<>();
-        RequestHandler requests =
-                new RequestHandler(parts, bare.waits, bare.forwarding, () -> announced.add("status"), true);
+        RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"), true);
         Verified<Request> request = request(0, 1, 1);
         requests.onRequest(request);
         requests.onRequest(request(0, 1, RequestId.QUESTION));

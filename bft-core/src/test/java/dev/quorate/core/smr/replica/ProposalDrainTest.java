@@ -95,7 +95,7 @@ class ProposalDrainTest extends TestParts {
     @CsvSource({"178, true", "180, false"})
     void aPrimaryCountsOnTheThroughputOfItsView(int age, boolean fits) {
         List<Request> large = List.of(call(1, MEGABYTE).message());
-        repeat(10, () -> parts.drain.onScheduled(large));
+        repeat(10, () -> parts.pacing.drain.onScheduled(large));
         complainAfter(age);
 
         assertThat(proposes(0, MEGABYTE)).isEqualTo(fits);

@@ -43,7 +43,7 @@ class WaitsTest extends TestParts {
         budget(isLow);
         pass(tenure);
 
-        bare.waits.onComplaint(new Complaint(new ClientId(0), 10_000, 0));
+        parts.waits.onComplaint(new Complaint(new ClientId(0), 10_000, 0));
 
         assertThat(suspects()).isEqualTo(!isLow);
     }
@@ -52,10 +52,10 @@ class WaitsTest extends TestParts {
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void aRepeatedRequestCountsUnlessTheBudgetIsLow(boolean isLow, boolean hasResult) {
         budget(isLow);
-        bare.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
         pass(tenure);
 
-        bare.waits.onRepeated(request(0, 1, 1).message(), hasResult);
+        parts.waits.onRepeated(request(0, 1, 1).message(), hasResult);
 
         assertThat(suspects()).isEqualTo(!isLow);
     }
@@ -64,10 +64,10 @@ class WaitsTest extends TestParts {
     @ValueSource(booleans = {false, true})
     void aWaitingRequestCountsUnlessTheBudgetIsLow(boolean isLow) {
         budget(isLow);
-        assertThat(bare.waits.hasUnexplainedWait()).isFalse();
+        assertThat(parts.waits.hasUnexplainedWait()).isFalse();
 
         parts.pool.offer(request(0, 1, 1), 0);
-        assertThat(bare.waits.hasUnexplainedWait()).isEqualTo(!isLow);
+        assertThat(parts.waits.hasUnexplainedWait()).isEqualTo(!isLow);
 
         pass(tenure);
         assertThat(suspects()).isEqualTo(!isLow);
