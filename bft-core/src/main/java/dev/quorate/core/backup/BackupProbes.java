@@ -4,7 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
-import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.policy.link.InTransit;
 import dev.quorate.core.smr.state.StateImage;
 import java.util.List;
 import java.util.NavigableMap;

@@ -10,7 +10,7 @@ import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
-import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.policy.link.InTransit;
 import dev.quorate.crypto.Bytes;
 import java.util.Collections;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import dev.quorate.core.message.Stripe;
 import dev.quorate.core.runtime.EffectQueue;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.TimerId;
-import dev.quorate.core.smr.stripe.Striper;
+import dev.quorate.core.smr.policy.stripe.Striper;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.wire.Verified;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.request.FairQueue;
+import dev.quorate.core.smr.policy.admission.FairQueue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.quorate.core.minbft;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.policy.link.InTransit;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

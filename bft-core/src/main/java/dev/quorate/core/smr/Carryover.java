@@ -32,8 +32,24 @@ public record Carryover(
         SortedMap<Digest, Bytes> chunks,
         List<ExpiredResults.Carried> expired,
         List<Credit> credits,
-        Map<ClientId, ServiceTimes.Usage> serviceTimes) {
+        Map<ClientId, Usage> serviceTimes) {
     public static final Carryover NONE = new Carryover(new Timing(0, 0, Optional.empty()), new TreeMap<>());
+
+    /** The total service time of some recent calls, and their number. */
+    public record Mean(double nanos, double calls) {
+        public long perCall() {
+            return (long) (nanos / calls);
+        }
+    }
+
+    /**
+     * How much of the service one client has used.
+     *
+     * @param streak how many of its calls have ended since its last pause
+     * @param longestNanos its longest call since its last pause outside a restraint
+     * @param restrainedUntilMillis by the machine's clock
+     */
+    public record Usage(Mean mean, long totalNanos, long streak, long longestNanos, long restrainedUntilMillis) {}
 
     /**
      * How long primaries are given.

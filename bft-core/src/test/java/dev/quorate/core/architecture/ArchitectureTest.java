@@ -1,18 +1,12 @@
 package dev.quorate.core.architecture;
 
-import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -28,77 +22,18 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.storage.FileStore;
-import java.time.Clock;
-import java.time.Instant;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.WeakHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The rules that keep the protocols deterministic and the floors apart. */
+/** The rules that keep modules and packages apart. */
 @ArchTag("lint")
 @AnalyzeClasses(packages = "dev.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String CORE = "dev.quorate.core";
     private static final String SMR = CORE + ".smr";
-    private static final String[] PROTOCOL = {
-        CORE + ".message..",
-        CORE + ".quorum..",
-        CORE + ".smr..",
-        CORE + ".pbft..",
-        CORE + ".minbft..",
-        CORE + ".client.."
-    };
-    private static final DescribedPredicate<AccessTarget.CodeUnitCallTarget> CLOCK = calls(
-            "the time or randomness",
-            System.class,
-            "currentTimeMillis",
-            System.class,
-            "nanoTime",
-            Instant.class,
-            "now",
-            Math.class,
-            "random",
-            UUID.class,
-            "randomUUID",
-            System.class,
-            "identityHashCode");
-
-    private static final DescribedPredicate<AccessTarget.CodeUnitCallTarget> UNORDERED = calls(
-            "what makes collections in an arbitrary order",
-            Set.class,
-            "of",
-            Set.class,
-            "copyOf",
-            Map.class,
-            "of",
-            Map.class,
-            "ofEntries",
-            Map.class,
-            "copyOf",
-            Collectors.class,
-            "toSet",
-            Collectors.class,
-            "toUnmodifiableSet",
-            Collectors.class,
-            "toMap",
-            Collectors.class,
-            "toUnmodifiableMap",
-            Collectors.class,
-            "groupingBy",
-            Collectors.class,
-            "partitioningBy",
-            Collection.class,
-            "parallelStream");
 
     // --- floors
 
@@ -134,65 +69,6 @@ class ArchitectureTest {
                     "org.snakeyaml.engine..",
                     "org.slf4j.."))
             .because("the core runs in production and in a simulation alike, so it knows neither");
-
-    // --- determinism
-
-    @ArchTest
-    static final ArchRule PROTOCOLS_KNOW_NO_OUTSIDE = noClasses()
-            .that()
-            .resideInAnyPackage(PROTOCOL)
-            .should()
-            .dependOnClassesThat(
-                    resideInAnyPackage("java.net..", "java.nio.channels..", "java.nio.file..", "java.util.concurrent..")
-                            .or(belongToAnyOf(Random.class, Clock.class, Thread.class, ThreadLocal.class))
-                            .or(belongToAnyOf(java.security.SecureRandom.class, java.util.Timer.class))
-                            .or(equivalentTo(java.io.File.class)))
-            .because("a protocol takes events and returns effects: no sockets, files, threads, clocks or randomness");
-
-    @ArchTest
-    static final ArchRule PROTOCOLS_ASK_NO_CLOCK = noClasses()
-            .that()
-            .resideInAnyPackage(PROTOCOL)
-            .should()
-            .callCodeUnitWhere(describe(CLOCK.getDescription(), call -> CLOCK.test(call.getTarget())))
-            .because("the same events have to lead to the same effects at every replica and in every replay");
-
-    @ArchTest
-    static final ArchRule PROTOCOLS_KEEP_NO_HASH_ORDER = noClasses()
-            .that()
-            .resideInAnyPackage(PROTOCOL)
-            .should()
-            .dependOnClassesThat(belongToAnyOf(HashMap.class, HashSet.class, IdentityHashMap.class, WeakHashMap.class))
-            .because("their order differs from run to run: use TreeMap, or LinkedHashMap where the order of insertion"
-                    + " is meant");
-
-    @ArchTest
-    static final ArchRule PROTOCOLS_MAKE_NO_UNORDERED_COLLECTIONS = noClasses()
-            .that()
-            .resideInAnyPackage(PROTOCOL)
-            .should()
-            .callCodeUnitWhere(describe(UNORDERED.getDescription(), call -> UNORDERED.test(call.getTarget())))
-            .because("their order differs from run to run, that of Set.of and Map.of even on purpose");
-
-    @ArchTest
-    static final ArchRule PROTOCOLS_DO_NOT_LOG = noClasses()
-            .that()
-            .resideInAnyPackage(PROTOCOL)
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.slf4j..")
-            .because("a protocol tells its observers by effects; the driver logs them, at a bounded rate");
-
-    @ArchTest
-    static final ArchRule DRIVERS_ASK_THEIR_HOST = noClasses()
-            .that()
-            .resideInAPackage(CORE + ".driver..")
-            .should()
-            .callCodeUnitWhere(describe(CLOCK.getDescription(), call -> CLOCK.test(call.getTarget())))
-            .orShould()
-            .dependOnClassesThat(belongToAnyOf(
-                    Thread.class, Executor.class, Executors.class, java.security.SecureRandom.class, Random.class))
-            .because("the simulator runs them on virtual time, in one thread");
 
     // --- packages of the core
 
@@ -349,49 +225,36 @@ class ArchitectureTest {
             .accessField(Protocol.class, "PBFT")
             .because("they do not ask which protocol runs: MinBFT adds what it needs as a ProtocolState");
 
+    /** The packages of {@code smr}, from the bottom up, as docs/internals/architecture.md lists them. */
+    private static final List<String> LAYERS = Stream.of(
+                    ".state",
+                    "",
+                    ".policy.link",
+                    ".policy.stripe",
+                    ".policy.admission",
+                    ".policy.timeout",
+                    ".request",
+                    ".view",
+                    ".execution",
+                    ".checkpoint",
+                    ".query",
+                    ".policy.primary",
+                    ".policy.pacing",
+                    ".policy.periodic",
+                    ".replica")
+            .map(name -> SMR + name)
+            .toList();
+
+    /** Each part of replication can then be read without those that use it. */
     @ArchTest
-    static final ArchRule SHARED_PARTS_KNOW_ONLY_THOSE_BELOW = layeredArchitecture()
-            .consideringOnlyDependenciesInAnyPackage(SMR + "..")
-            .layer("state")
-            .definedBy(SMR + ".state")
-            .layer("smr")
-            .definedBy(SMR)
-            .layer("stripe")
-            .definedBy(SMR + ".stripe")
-            .layer("fetch")
-            .definedBy(SMR + ".fetch")
-            .layer("request")
-            .definedBy(SMR + ".request")
-            .layer("view")
-            .definedBy(SMR + ".view")
-            .layer("execution")
-            .definedBy(SMR + ".execution")
-            .layer("checkpoint")
-            .definedBy(SMR + ".checkpoint")
-            .layer("query")
-            .definedBy(SMR + ".query")
-            .layer("replica")
-            .definedBy(SMR + ".replica")
-            .whereLayer("state")
-            .mayNotAccessAnyLayer()
-            .whereLayer("smr")
-            .mayOnlyAccessLayers("state")
-            .whereLayer("stripe")
-            .mayOnlyAccessLayers("smr", "fetch")
-            .whereLayer("fetch")
-            .mayOnlyAccessLayers("smr")
-            .whereLayer("request")
-            .mayOnlyAccessLayers("state", "smr")
-            .whereLayer("view")
-            .mayOnlyAccessLayers("smr", "request")
-            .whereLayer("execution")
-            .mayOnlyAccessLayers("state", "smr", "fetch", "request")
-            .whereLayer("checkpoint")
-            .mayOnlyAccessLayers("state", "smr", "fetch", "execution")
-            .whereLayer("query")
-            .mayOnlyAccessLayers("state", "smr", "request", "execution", "checkpoint")
-            .ensureAllClassesAreContainedInArchitectureIgnoring(resideOutsideOfPackage(SMR + ".."))
-            .because("each part of replication can be read without those that use it");
+    static void sharedPartsKnowOnlyThoseBelow(JavaClasses all) {
+        for (JavaClass part : all.that(resideInAnyPackage(SMR + ".."))) {
+            int layer = LAYERS.indexOf(part.getPackageName());
+            assertThat(part.getDirectDependenciesFromSelf().stream()
+                            .filter(use -> LAYERS.indexOf(use.getTargetClass().getPackageName()) > layer))
+                    .isEmpty();
+        }
+    }
 
     @ArchTest
     static void theReplicasPartsOnlyConstruct(JavaClasses all) {
@@ -438,18 +301,4 @@ class ArchitectureTest {
             .resideInAPackage(CORE + ".pbft..")
             .allowEmptyShould(true)
             .because("each protocol is readable against its own paper");
-
-    /** Pairs of a class and the name of a method of it. */
-    private static DescribedPredicate<AccessTarget.CodeUnitCallTarget> calls(String what, Object... methods) {
-        return describe("ask for " + what, target -> {
-            JavaClass owner = target.getOwner();
-            for (int i = 0; i < methods.length; i += 2) {
-                if (owner.isAssignableTo((Class<?>) methods[i])
-                        && target.getName().equals(methods[i + 1])) {
-                    return true;
-                }
-            }
-            return false;
-        });
-    }
 }

@@ -24,7 +24,7 @@ import org.w3c.dom.NodeList;
  * Judges the reports of PIT. Only the profile {@code mutants} runs it: see docs/internals/simulator.md.
  *
  * <p>The mutators are PIT's {@code DEFAULTS}, plus {@code REMOVE_CONDITIONALS} in validation, so that each condition there is
- * forced both ways. Expect survivors in timers, retransmission and wiring, because the simulator and other modules' tests do not
+ * forced both ways. Expect survivors in policy, because the simulator and other modules' tests do not
  * take part, and {@code client} gets only its own tests.
  *
  * <p>Each line of {@code surviving-mutants.txt} gives a class, method, mutator and reason, and exempts a fixed number of
@@ -38,14 +38,9 @@ class MutantsCheck {
     private static final double LOWEST_PERCENT = 93;
     private static final Path REASONS = Path.of("surviving-mutants.txt");
 
-    /** In these classes, as in validation, every survivor needs a reason. */
-    private static final Pattern SAFETY_RULES = Pattern.compile(String.join(
-            "|",
-            "pbft.(NormalCase|Slot|ViewChangeHandler|NewViewOutcome|Restart)",
-            "minbft.(Ordering|Sender|Streams|ViewChanges|NewViewOutcome|StreamStarts)",
-            "quorum.*",
-            "smr.*[.](Checkpoints|CatchUp|EpochEnd|Rejoins|SessionTable|FastReads)",
-            "client.*[.](ClientProtocol|CallScheduler|ClientSession|PendingReads)"));
+    /** In these classes, as in validation, every survivor needs a reason: all of a replica outside policy, and a client's voting. */
+    private static final Pattern SAFETY_RULES = Pattern.compile("(pbft|minbft|quorum|smr)[.](?!policy[.]).*"
+            + "|client.*[.](ClientProtocol|CallScheduler|ClientSession|PendingReads)");
 
     private static final List<Mutant> MUTANTS = new ArrayList<>();
 

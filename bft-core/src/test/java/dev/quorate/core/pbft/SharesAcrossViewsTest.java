@@ -9,7 +9,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Reservation;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.request.RequestPool;
+import dev.quorate.core.smr.policy.admission.RequestPool;
 import org.junit.jupiter.api.Test;
 
 class SharesAcrossViewsTest {

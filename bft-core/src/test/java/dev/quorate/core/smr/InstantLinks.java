@@ -3,6 +3,8 @@ package dev.quorate.core.smr;
 import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.pbft.PbftParts;
+import dev.quorate.core.smr.policy.link.InTransit;
+import dev.quorate.core.smr.policy.link.InTransitTest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,7 @@ package dev.quorate.core.smr;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.minbft.MinBftParts;
 import dev.quorate.core.pbft.PbftParts;
+import dev.quorate.core.smr.policy.admission.ServiceTimes;
 
 /** Parts whose replica knows that all calls are instant, for step tests in which a primary proposes before its service answers. */
 public final class KnownClients {

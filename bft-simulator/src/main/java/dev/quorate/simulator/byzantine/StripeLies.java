@@ -6,7 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.ProtocolStatus;
-import dev.quorate.core.smr.stripe.Striper;
+import dev.quorate.core.smr.policy.stripe.Striper;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;

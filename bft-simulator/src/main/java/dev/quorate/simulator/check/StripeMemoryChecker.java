@@ -5,7 +5,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.driver.Rounds;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.ReplicaProtocol;
-import dev.quorate.core.smr.stripe.Relay;
+import dev.quorate.core.smr.policy.stripe.Relay;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;

@@ -18,7 +18,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.Suspicion;
-import dev.quorate.core.smr.view.PrimaryMonitor;
+import dev.quorate.core.smr.policy.primary.PrimaryMonitor;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;

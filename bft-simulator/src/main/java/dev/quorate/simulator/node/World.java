@@ -8,7 +8,6 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.ServiceTimes;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Coverage;
 import dev.quorate.simulator.check.Checker;
@@ -125,11 +124,11 @@ public final class World {
         if (!skipsSlowStart || !(event instanceof Event.Recovered memory)) {
             return event;
         }
-        Map<ClientId, ServiceTimes.Usage> instant = new TreeMap<>();
+        Map<ClientId, Carryover.Usage> instant = new TreeMap<>();
         members.config()
                 .clients()
                 .forEach(client -> instant.put(
-                        client.id(), new ServiceTimes.Usage(new ServiceTimes.Mean(0, 1), 0, Integer.MAX_VALUE, 0, 0)));
+                        client.id(), new Carryover.Usage(new Carryover.Mean(0, 1), 0, Integer.MAX_VALUE, 0, 0)));
         Carryover own = memory.carryover();
         return memory.with(new Carryover(
                 own.timing(),

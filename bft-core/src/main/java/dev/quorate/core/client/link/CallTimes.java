@@ -2,7 +2,7 @@ package dev.quorate.core.client.link;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
-import dev.quorate.core.smr.Recent;
+import dev.quorate.core.smr.policy.link.Recent;
 import java.time.Duration;
 
 /**

@@ -8,7 +8,7 @@ import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.policy.link.CongestionWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.smr.InTransit;
+import dev.quorate.core.smr.policy.link.InTransit;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.core.wire.Verified;
 import java.util.Map;
 import java.util.Set;

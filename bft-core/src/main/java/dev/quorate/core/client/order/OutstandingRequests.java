@@ -11,7 +11,7 @@ import dev.quorate.core.client.order.Outstanding.State;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Reservation;
-import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.core.wire.Verified;
 import java.time.Duration;
 import java.util.ArrayDeque;

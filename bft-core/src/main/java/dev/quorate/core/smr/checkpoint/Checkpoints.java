@@ -14,6 +14,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.execution.EpochEnd;
+import dev.quorate.core.smr.policy.timeout.StallAlarm;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;

@@ -15,7 +15,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.execution.Execution;
-import dev.quorate.core.smr.fetch.Sources;
+import dev.quorate.core.smr.policy.link.Sources;
 import dev.quorate.core.smr.state.Manifest;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Sealer;

@@ -20,7 +20,7 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
-import dev.quorate.core.smr.request.RequestPool;
+import dev.quorate.core.smr.policy.admission.RequestPool;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.Retention;
 import dev.quorate.core.smr.state.SessionTable;

@@ -5,6 +5,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.smr.Footprint;
+import dev.quorate.core.smr.policy.pacing.CheckpointPolicy;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 

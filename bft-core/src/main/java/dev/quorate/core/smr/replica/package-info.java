@@ -1,6 +1,5 @@
 /**
- * Joins the other packages into the part of a replica that is the same in every protocol. It also proposes batches, and
- * repeats messages that may have been lost.
+ * Joins the other packages into the part of a replica that is the same in every protocol, and proposes batches.
  *
  * <p>API level: internal.
  */

@@ -4,6 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.policy.admission.FairQueue;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

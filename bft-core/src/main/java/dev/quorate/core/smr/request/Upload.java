@@ -2,7 +2,7 @@ package dev.quorate.core.smr.request;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.message.HeldAnswer;
-import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.crypto.Bytes;
 
 /** A large answer that a replica holds until its client has fetched it. */

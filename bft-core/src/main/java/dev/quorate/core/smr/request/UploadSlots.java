@@ -4,7 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.message.FetchAnswer;
-import dev.quorate.core.smr.Throughput;
+import dev.quorate.core.smr.policy.link.Throughput;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,5 +1,5 @@
 /**
- * Requests wait here until they are ordered, and replies go back to the clients.
+ * Sends replies and large answers to clients.
  *
  * <p>API level: internal.
  */

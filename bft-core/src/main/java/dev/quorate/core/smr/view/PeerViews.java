@@ -41,7 +41,7 @@ final class PeerViews {
     }
 
     /** The view that a replica asks for; view 0 if it asks for none. */
-    View wishOf(ReplicaId replica) {
+    View requestedBy(ReplicaId replica) {
         RequestedView request = requested.get(replica);
         return request == null ? View.ZERO : request.view;
     }

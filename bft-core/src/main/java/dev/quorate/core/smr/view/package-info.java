@@ -1,5 +1,5 @@
 /**
- * Decides when to suspect the primary, and when to move to the next view.
+ * Moves from view to view when enough replicas ask for it.
  *
  * <p>API level: internal.
  */

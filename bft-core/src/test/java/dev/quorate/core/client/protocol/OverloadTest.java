@@ -9,7 +9,7 @@ import dev.quorate.core.client.ClientSteps;
 import dev.quorate.core.client.ClientTimer;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Reservation;
-import dev.quorate.core.smr.CongestionWindow;
+import dev.quorate.core.smr.policy.link.CongestionWindow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.smr.policy.timeout.RenewalDelay;
 import dev.quorate.usig.UsigIdentity;
 import java.util.List;
 import net.jqwik.api.ForAll;

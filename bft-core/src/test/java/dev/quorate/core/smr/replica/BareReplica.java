@@ -9,6 +9,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.policy.periodic.Retransmission;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.Optional;

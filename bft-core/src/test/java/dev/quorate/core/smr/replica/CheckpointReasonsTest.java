@@ -13,6 +13,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.policy.pacing.CheckpointPolicy;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
 import java.util.List;

@@ -153,12 +153,12 @@ class ProposerStepsTest extends TestParts {
             parts.pool.offer(keys.clientSealer(1).seal(large), 0);
         }
         pausing.proposeWaiting();
-        parts.pacing.catchUpPause.onTick(seq(5));
-        parts.pacing.catchUpPause.onPeerExecuted(seq(0));
+        parts.pacing.onTick(seq(5));
+        parts.pacing.onPeerExecuted(seq(0));
         Runnable interval = () -> {
             executeUpTo(5L + proposed.size());
             pausing.proposeWaiting();
-            parts.pacing.catchUpPause.onTick(parts.execution.executed());
+            parts.pacing.onTick(parts.execution.executed());
         };
 
         repeat(3, interval);

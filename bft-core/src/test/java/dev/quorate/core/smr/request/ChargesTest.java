@@ -3,6 +3,7 @@ package dev.quorate.core.smr.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.smr.policy.admission.FairQueue;
 import org.junit.jupiter.api.Test;
 
 /** A charge delays its client only until those who waited then have had as much, or want no more. */

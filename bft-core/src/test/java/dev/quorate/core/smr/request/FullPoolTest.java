@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.policy.admission.RequestPool;
 import dev.quorate.core.wire.Inflated;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;

@@ -8,6 +8,7 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.policy.primary.PrimaryMonitor;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;

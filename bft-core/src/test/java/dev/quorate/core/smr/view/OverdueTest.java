@@ -15,6 +15,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.TimerId;
+import dev.quorate.core.smr.policy.timeout.GracePeriod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

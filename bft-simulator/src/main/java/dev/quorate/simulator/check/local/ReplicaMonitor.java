@@ -6,7 +6,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.core.smr.stripe.Striper;
+import dev.quorate.core.smr.policy.stripe.Striper;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.check.Invariant;

@@ -24,35 +24,35 @@ final class LivenessFaults {
             new PlantedFault(
                     Invariant.REPLACES_PRIMARY,
                     "Insist: a wait never ends a tenure",
-                    new Edit("smr/view/Tenure", "return [[isInterrupted || isOver()]];", "false"),
+                    new Edit("smr/policy/timeout/Tenure", "return [[isInterrupted || isOver()]];", "false"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS).withLiar(ORDERS_NULL_BATCHES)),
             new PlantedFault(
                     Invariant.REPLACES_PRIMARY,
                     "Insist: the first tenure is long",
-                    new Edit("smr/view/Tenure", "[[predecessors >= f]]", "true"),
+                    new Edit("smr/policy/timeout/Tenure", "[[predecessors >= f]]", "true"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS).withLiar(ORDERS_NULL_BATCHES)),
             new PlantedFault(
                     Invariant.KEEPS_TENURE,
                     "Stay: a complaint counts at once",
-                    new Edit("smr/view/Tenure", "return isInterrupted || [[isOver()]];", "true"),
+                    new Edit("smr/policy/timeout/Tenure", "return isInterrupted || [[isOver()]];", "true"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS, PLAYING_FOR_TIME, FAULTY_CLIENTS)),
             new PlantedFault(
                     Invariant.KEEPS_TENURE,
                     "Stay: every tenure is short",
-                    new Edit("smr/view/Tenure", "[[predecessors >= f]]", "false"),
+                    new Edit("smr/policy/timeout/Tenure", "[[predecessors >= f]]", "false"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS, PLAYING_FOR_TIME, FAULTY_CLIENTS)),
             new PlantedFault(
                     Invariant.KEEPS_TENURE,
                     "Stay: a primary resigns as soon as it holds a request back",
                     new Edit(
-                            "smr/replica/ProposalDrain",
+                            "smr/policy/pacing/ProposalDrain",
                             "<= [[TIMEOUTS_TO_RESIGN * timeoutTicks]])",
                             "Long.MAX_VALUE - 1"),
                     pbft(ATTACKERS, UNDISTURBED, SLOWDOWNS, PLAYING_FOR_TIME, FAULTY_CLIENTS, LARGE_REQUESTS)),
             new PlantedFault(
                     Invariant.LIVENESS,
                     "Admit: no replica grants a turn",
-                    new Edit("smr/request/AdmissionQueue", "[[cost > credit]]", "true"),
+                    new Edit("smr/policy/admission/AdmissionQueue", "[[cost > credit]]", "true"),
                     pbft(BULK_CALLS).alone()));
 
     private LivenessFaults() {}

@@ -38,7 +38,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
                     "a late proposal counts as lost",
-                    new Edit("smr/InTransit", "if ([[link(peer).answered >= mark]])", "true"),
+                    new Edit("smr/policy/link/InTransit", "if ([[link(peer).answered >= mark]])", "true"),
                     pbft(BULK_CALLS, THIN_LINKS)),
             new PlantedFault(
                     Invariant.BOUNDED_REPEATS,
@@ -268,7 +268,7 @@ final class OutcomeFaults {
             new PlantedFault(
                     Invariant.USIG_BUDGET,
                     "a spent budget excuses no primary",
-                    new Edit("smr/replica/UiBudget", "boolean excusesWaiting() {[[]]", "return false;"),
+                    new Edit("smr/policy/pacing/UiBudget", "boolean excusesWaiting() {[[]]", "return false;"),
                     minbft(USIG_BUDGETS)),
             new PlantedFault(
                     Invariant.TRUE_REMOVAL,

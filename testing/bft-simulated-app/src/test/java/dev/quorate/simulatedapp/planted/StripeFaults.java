@@ -19,17 +19,20 @@ final class StripeFaults {
             new PlantedFault(
                     Invariant.SURVIVES_INPUT,
                     "stripes may name different lengths",
-                    new Edit("smr/stripe/ProposalAssembler", "[[assembly.bytes != stripe.proposalBytes()]]", "false"),
+                    new Edit(
+                            "smr/policy/stripe/ProposalAssembler",
+                            "[[assembly.bytes != stripe.proposalBytes()]]",
+                            "false"),
                     pbft(STRIPES).withLiar(CODES_BADLY)),
             new PlantedFault(
                     Invariant.BOUNDED_MEMORY,
                     "stripes are kept for any number of positions",
-                    new Edit("smr/stripe/ProposalBuffer", "[[positions.size() > POSITIONS]]", "false"),
+                    new Edit("smr/policy/stripe/ProposalBuffer", "[[positions.size() > POSITIONS]]", "false"),
                     pbft(STRIPES).withLiar(FLOODS_STRIPES)),
             new PlantedFault(
                     Invariant.BOUNDED_MEMORY,
                     "stripes are kept for any number of bytes",
-                    new Edit("smr/stripe/ProposalBuffer", ".sum() > [[maxBytes]]", "Long.MAX_VALUE"),
+                    new Edit("smr/policy/stripe/ProposalBuffer", ".sum() > [[maxBytes]]", "Long.MAX_VALUE"),
                     pbft(STRIPES).withLiar(FLOODS_STRIPES)));
 
     private StripeFaults() {}

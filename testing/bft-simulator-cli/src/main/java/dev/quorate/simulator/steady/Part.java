@@ -6,7 +6,7 @@ import dev.quorate.core.message.Complaint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Reservation;
-import dev.quorate.core.smr.Throughput;
+import dev.quorate.core.smr.policy.link.Throughput;
 import dev.quorate.simulator.byzantine.Behaviour;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.byzantine.HidePadding;

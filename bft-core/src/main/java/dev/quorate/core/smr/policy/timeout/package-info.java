@@ -1,0 +1,6 @@
+/**
+ * Decides how long a view lasts, and how long a replica waits before it rejoins or reports a stall.
+ *
+ * <p>API level: internal.
+ */
+package dev.quorate.core.smr.policy.timeout;
