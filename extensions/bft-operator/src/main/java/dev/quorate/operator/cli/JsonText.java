@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -175,6 +176,26 @@ public final class JsonText {
     /** Like {@link #read}, but a number becomes a {@link Numeral}, so that it differs from a string. */
     public static Map<String, Object> readExactly(String text) {
         return read(text, name -> true, Numeral::new);
+    }
+
+    /** What {@link #read} would make of an object's JSON after a tool has sorted all members. Spares most of the writing and parsing. */
+    public static Map<String, Object> sortedAsRead(Map<?, ?> members) {
+        Map<String, Object> sorted = new TreeMap<>();
+        members.forEach((name, value) -> sorted.put((String) name, asRead(value)));
+        return sorted;
+    }
+
+    private static Object asRead(Object value) {
+        if (value == null || value instanceof Boolean || (value instanceof String text && !hasHalfAPair(text))) {
+            return value;
+        } else if (value instanceof Number) {
+            return value.toString();
+        } else if (value instanceof Map<?, ?> members) {
+            return sortedAsRead(members);
+        } else if (value instanceof List<?> elements) {
+            return elements.stream().map(JsonText::asRead).toList();
+        }
+        return read(of(Map.of("", value))).get("");
     }
 
     private static Map<String, Object> read(String text, Predicate<String> isWanted, Function<String, Object> numbers) {

@@ -6,9 +6,7 @@ import dev.quorate.objects.journal.store.Chain;
 import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.cli.JsonText;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** What one line of an export says: see docs/internals/journal-format.md. */
 sealed interface ExportLine {
@@ -34,28 +32,14 @@ sealed interface ExportLine {
     /** An entry with its content. It is raw if the line has the entry's bytes, because they do not follow from its JSON with sorted members. */
     record Disclosed(StoredEntry stored, boolean isRaw) implements Entry {
         static Disclosed of(StoredEntry stored) {
-            Map<String, Object> json = JsonText.read(JsonText.of(ChainedEntries.show(stored, false)));
+            // JSON's objects have no order, so a tool may lose that of a map's entries.
+            Map<String, Object> json = JsonText.sortedAsRead(ChainedEntries.show(stored, false));
             try {
                 return new Disclosed(
-                        stored,
-                        !ChainedEntries.rebuild(sorted(json), stored.previous()).equals(stored.bytes()));
+                        stored, !ChainedEntries.rebuild(json, stored.previous()).equals(stored.bytes()));
             } catch (RuntimeException e) {
                 return new Disclosed(stored, true);
             }
-        }
-
-        /** JSON's objects have no order, so a tool may lose that of a map's entries. */
-        private static <K> Map<K, Object> sorted(Map<K, ?> members) {
-            Map<K, Object> sorted = new TreeMap<>();
-            members.forEach((name, value) -> sorted.put(name, sortedWithin(value)));
-            return sorted;
-        }
-
-        private static Object sortedWithin(Object value) {
-            if (value instanceof List<?> elements) {
-                return elements.stream().map(Disclosed::sortedWithin).toList();
-            }
-            return value instanceof Map<?, ?> members ? sorted(members) : value;
         }
 
         @Override
