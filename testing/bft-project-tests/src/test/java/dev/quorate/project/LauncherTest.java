@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -64,6 +65,16 @@ class LauncherTest {
     }
 
     @Test
+    void aReceiptGetsTheOptimisingCompilerOnlyWithAnExport() throws Exception {
+        packaged(KV);
+
+        assertThat(run(KV, "check-receipt", "cluster.yaml", "receipt")).contains("TieredStopAtLevel");
+        assertThat(run(KV, "check-receipt", "cluster.yaml", "receipt", "--journal", "copy"))
+                .contains("UseSerialGC")
+                .doesNotContain("TieredStopAtLevel");
+    }
+
+    @Test
     void theJarOfAnInterruptedBuildIsNotUsed() throws Exception {
         Files.setLastModifiedTime(Files.createFile(packaged(KV).resolve("kv.stamp.new")), FileTime.fromMillis(0));
 
@@ -109,8 +120,9 @@ class LauncherTest {
                 Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
     }
 
-    private String run(String script, String argument) throws IOException {
-        ProcessBuilder command = new ProcessBuilder("bash", root.resolve(script).toString(), argument);
+    private String run(String script, String... arguments) throws IOException {
+        ProcessBuilder command = new ProcessBuilder("bash", root.resolve(script).toString());
+        command.command().addAll(List.of(arguments));
         command.environment().put("JAVA_HOME", root.toString());
         command.environment().put("PATH", root.resolve("bin") + ":" + System.getenv("PATH"));
         return Programs.run(command);
