@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -60,6 +61,21 @@ class DocumentationTest {
                 .flatMap(line -> pattern.matcher(line).results())
                 .map(found -> found.group(1))
                 .toList();
+    }
+
+    @Test
+    void everyClassThatTheArchitectureNamesExists() {
+        String page = Pages.text("docs/internals/architecture.md");
+        List<String> classes = Stream.of("src/main/java", "src/test/java")
+                .flatMap(folder -> Sources.in(folder).stream())
+                .map(Sources.Source::simpleName)
+                .toList();
+
+        assertThat(Sources.groups(
+                        "`([A-Z]\\w+)",
+                        page.substring(page.indexOf("## Reading the code"), page.indexOf("## Threads"))))
+                .hasSizeGreaterThan(50)
+                .isSubsetOf(classes);
     }
 
     @Test
