@@ -7,6 +7,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
@@ -64,6 +65,12 @@ final class Signatures {
     private static List<String> facts(Class<?> type) {
         List<String> facts = new ArrayList<>();
         facts.add("is " + kind(type) + variables(type.getTypeParameters()));
+        if (type.isRecord()) {
+            // A record pattern lists all components, so an added one breaks it even if the old constructor stays.
+            facts.add(Stream.of(type.getRecordComponents())
+                    .map(RecordComponent::getName)
+                    .collect(joining(", ", "has components (", ")")));
+        }
         List<Constructor<?>> constructors = Stream.of(type.getDeclaredConstructors())
                 .filter(constructor -> isVisible(constructor.getModifiers()))
                 .toList();

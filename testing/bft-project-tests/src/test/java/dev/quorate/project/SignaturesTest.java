@@ -36,6 +36,16 @@ public class SignaturesTest {
         protected void close() throws IOException {}
     }
 
+    /** The earlier version of a record. */
+    public record Pair(int first, int second) {}
+
+    /** Breaks only record patterns. */
+    public record Triple(int first, int second, int third) {
+        public Triple(int first, int second) {
+            this(first, second, 0);
+        }
+    }
+
     private static List<String> lines(Class<?> type) {
         return Signatures.of(type).stream()
                 .map(line -> line.replace(type.getName(), "T"))
@@ -60,5 +70,11 @@ public class SignaturesTest {
     void aNewAbstractMethodIsFound() {
         assertThat(Signatures.newlyAbstract(lines(Earlier.class), lines(Broken.class)))
                 .containsExactly("T: abstract java.util.List<Integer> names(int)");
+    }
+
+    @Test
+    void aNewComponentIsFoundAlthoughTheOldConstructorStays() {
+        assertThat(Signatures.lost(lines(Pair.class), lines(Triple.class)))
+                .containsExactly("T: has components (first, second)");
     }
 }
