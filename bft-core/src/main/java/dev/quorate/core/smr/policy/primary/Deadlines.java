@@ -7,7 +7,7 @@ import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.execution.Execution;
 
 /**
- * Follows the earliest deadline of the service's timers (docs/internals/replication.md, "Timers"). A primary asks whether to propose a <em>pulse</em>: a
+ * Follows the earliest deadline of the service's timers (docs/internals/policies.md, "Due timers"). A primary asks whether to propose a <em>pulse</em>: a
  * batch with a time and no requests. A backup asks for how long a timer has waited.
  */
 public final class Deadlines {
