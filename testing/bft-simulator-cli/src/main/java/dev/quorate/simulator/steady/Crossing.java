@@ -92,7 +92,8 @@ final class Crossing {
             strict("client-and-rejoining-replica", Scene.SMALL_CALLS, REJOINS, DEAF, UNSEATS),
             strict("client-and-replica-rejoins-to-lead", Scene.SMALL_CALLS, REJOINS_TO_LEAD, DEAF, UNSEATS),
             strict("client-and-padding-replica", Scene.SMALL_CALLS, HIDES_PADDING, DEAF, UNSEATS),
-            named("client-and-f-trickling-replicas", Scene.GATEWAYS, TRICKLES, UNSEATS));
+            named("client-and-f-trickling-replicas", Scene.GATEWAYS, TRICKLES, UNSEATS),
+            named("client-floods-thinnest-links", Scene.THINNEST, FLOODS));
 
     /** @param neighbour the calls of a correct client that is not measured */
     private record Crossed(Attack attack, Scene scene, Optional<Attack.Bulk> neighbour) implements Trial {

@@ -14,6 +14,8 @@ import java.util.TreeMap;
  * back with their next calls, while a faulty client has its own in the pool already. So if others have had to wait for over half a timeout, they get a <i>gap</i>
  * that is as long as the blocking request took, or up to {@value #LONGEST_GAP} times as long while they keep the links busy. The gap ends
  * early if nobody uses it, so the primary never seems silent.
+ *
+ * <p>Without this, correct clients lose most of their calls in the row {@code client-floods-thinnest-links}.
  */
 final class BlockingRequests {
     private static final int LONGEST_GAP = 3;

@@ -10,6 +10,8 @@ import dev.quorate.core.smr.policy.link.Recent;
  * Lets a backup catch up while the primary's uplink is full. Connections share that uplink equally, so the queue to a backup that has
  * fallen behind would never shrink. The primary therefore lets its proposals commit now and then, and pauses for a quarter of the view
  * timeout. It then works {@value #WORK_FACTOR} times as long, which bounds what a backup gains by lying.
+ *
+ * <p>Without this, the backup catches up too late in the row {@code straggler-on-full-links}.
  */
 final class CatchUpPause {
     private static final int WORK_FACTOR = 2;

@@ -13,6 +13,8 @@ import java.util.List;
  * Ends a tenure without wasting the proposals in flight (docs/internals/policies.md, "Winding down"). While clients complain, the
  * primary holds back the requests that it could not get ordered before the end. Once its links are idle, it resigns. Backups ask when the
  * tenure or its notice ends, so a faulty primary gains no time by going on.
+ *
+ * <p>Without this, PBFT's view changes waste too much of the uplink in the row {@code small-beside-largest}.
  */
 final class ProposalDrain {
     /** On idle links the average rate is far too low, so an earlier start there could hold a large request back until it expires. */

@@ -9,6 +9,8 @@ import dev.quorate.core.smr.policy.link.Throughput;
  * The extra time for a <i>very large</i> request: one that takes more than half a view timeout at the {@linkplain Throughput least
  * throughput}. It is at most {@value #MOST_TIMEOUTS} view timeouts for each proposal, and half the clients' timeout.
  * A whole call gets at most two thirds of that timeout, so that its client complains before it fails.
+ *
+ * <p>Without this, backups replace correct primaries and calls fail in the row {@code bulk-thinnest-links}.
  */
 final class LargeRequests {
     /** A call waits for two proposals and its own. */
