@@ -23,6 +23,9 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - uses: mamba-org/setup-micromamba@v2 # .ci/prerequisites installs Z3 with it.
+        with:
+          init-shell: none
       - uses: actions/cache/restore@v5
         with:
           path: .evidence/passed
@@ -42,4 +45,5 @@ jobs:
           path: |
             .evidence
             !.evidence/previous-*
+            !.evidence/z3
           include-hidden-files: true

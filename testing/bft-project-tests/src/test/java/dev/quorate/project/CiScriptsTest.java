@@ -100,6 +100,17 @@ class CiScriptsTest {
     }
 
     @Test
+    void proofsThatCannotRunAreNoEvidence() throws Exception {
+        Programs.assumeInstalled("python3");
+        copy("testing/proofs/check");
+        copy("testing/proofs/epochs.smt2");
+        commit();
+
+        assertThat(run(1, "Z3=$PWD/missing .ci/evidence proofs")).endsWith(": proofs\n");
+        assertThat(run(0, "cat .evidence/*/proofs.log")).contains("The proofs need Z3 5");
+    }
+
+    @Test
     void anUnknownArgumentIsRefused() throws Exception {
         assertThat(run(2, ".ci/changed nonsense")).contains("no commit 'nonsense'");
         assertThat(run(2, ".ci/evidence bft")).contains("no step 'bft'");
