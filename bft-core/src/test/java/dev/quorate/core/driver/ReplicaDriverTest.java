@@ -32,6 +32,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.Stripe;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.runtime.ReplicaUsig;
@@ -141,6 +142,18 @@ class ReplicaDriverTest {
         assertThat(happened).containsExactly("WRITE_LOG", "broadcast", "send 2", "flush");
         assertThat(store.records()).hasSize(2);
         assertThat(handled).containsExactly(new Event.ClockRead(0), CAUSE, CAUSE, new Event.Drained(0));
+    }
+
+    /** Policy restores it, and could name any channel as its source. */
+    @Test
+    void aMessageThatOnlyAChannelAuthenticatesIsNeverTakenFromStripes() {
+        Verified<Stripe> last = keys.replicaSealer(1)
+                .seal(new Stripe(new ReplicaId(1), new View(1), ONE, 1, 0, Bytes.wrap(new byte[1])));
+
+        rounds.add(new Work.Restored(last, new Validation.Accepted(commit)), true);
+        driver.runRound();
+
+        assertThat(handled).isNotEmpty().noneMatch(Event.Received.class::isInstance);
     }
 
     @Test

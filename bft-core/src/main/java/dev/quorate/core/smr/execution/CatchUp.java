@@ -107,6 +107,7 @@ public final class CatchUp {
     public CatchUp(
             ReplicaId self,
             Sources peers,
+            int weakQuorum,
             boolean upToStable,
             Sealer sealer,
             Window window,
@@ -116,7 +117,7 @@ public final class CatchUp {
         this.self = self;
         this.peers = peers;
         this.queued = new QueuedProposals(peers, window);
-        this.needed = peers.weakQuorum();
+        this.needed = weakQuorum;
         this.upToStable = upToStable;
         this.sealer = sealer;
         this.window = window;

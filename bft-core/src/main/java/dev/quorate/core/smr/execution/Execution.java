@@ -316,7 +316,7 @@ public final class Execution {
         boolean firesTimers =
                 rules.has(Versions.Feature.TIMERS) && batch.hasTime() && (isPulse || !operations.isEmpty());
         scheduled = at;
-        onScheduled.accept(fresh);
+        onScheduled.accept(List.copyOf(fresh));
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
         inService.add(
                 new InService(at, requests, fresh.stream().map(Request::span).toList(), answered));
