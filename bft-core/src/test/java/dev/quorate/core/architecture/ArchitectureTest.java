@@ -21,7 +21,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.replica.ReplicaParts;
-import dev.quorate.core.storage.FileStore;
+import dev.quorate.core.storage.ReplicaStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -148,8 +148,8 @@ class ArchitectureTest {
             .resideInAnyPackage(CORE + ".pbft..", CORE + ".minbft..", SMR + "..")
             .should()
             .transitivelyDependOnClassesThat(
-                    belongToAnyOf(FileStore.class, ClusterFolder.class, BftClient.class, ServiceRunner.class)
-                            .or(resideInAnyPackage(CORE + ".backup..", CORE + ".client..")))
+                    belongToAnyOf(ReplicaStore.class, ClusterFolder.class, BftClient.class, ServiceRunner.class)
+                            .or(resideInAnyPackage(CORE + ".backup..", CORE + ".client..", CORE + ".driver..")))
             .because("whoever reads a protocol need not read them");
 
     @ArchTest
@@ -250,11 +250,21 @@ class ArchitectureTest {
     static void sharedPartsKnowOnlyThoseBelow(JavaClasses all) {
         for (JavaClass part : all.that(resideInAnyPackage(SMR + ".."))) {
             int layer = LAYERS.indexOf(part.getPackageName());
+            assertThat(layer).as("the layer of %s", part.getName()).isNotNegative();
             assertThat(part.getDirectDependenciesFromSelf().stream()
                             .filter(use -> LAYERS.indexOf(use.getTargetClass().getPackageName()) > layer))
                     .isEmpty();
         }
     }
+
+    @ArchTest
+    static final ArchRule EXECUTION_KNOWS_NO_VIEW_CHANGE = noClasses()
+            .that()
+            .resideInAnyPackage(SMR + ".execution", SMR + ".checkpoint", SMR + ".query")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(SMR + ".view")
+            .because("the replicated state does not depend on the view in which a batch was committed");
 
     @ArchTest
     static void theReplicasPartsOnlyConstruct(JavaClasses all) {

@@ -34,7 +34,7 @@ class DeterminismTest {
             "java.lang.System.(currentTimeMillis|nanoTime|identityHashCode)",
             "java.time.(Clock.*|.*[.]now)",
             "java.lang.Math.random",
-            "java.util.(Random.*|UUID.randomUUID|Timer[.].*)",
+            "java.util.(Random.*|random[.].*|SplittableRandom.*|UUID.randomUUID|Timer[.].*)",
             "java.security.SecureRandom.*");
 
     private static final Pattern THREADS = anyOf("java.lang.Thread.*", "java.util.concurrent.*");
@@ -48,7 +48,7 @@ class DeterminismTest {
             "java.util.(|Identity|Weak)Hash(Map|Set).*",
             "java.util.(Set|Map).(of|ofEntries|copyOf)",
             "java.util.stream.Collectors.(to(|Unmodifiable)(Set|Map)|groupingBy|partitioningBy)",
-            "java.util.*[.]parallelStream");
+            ".*[.]parallel(Stream)?");
 
     private static final Map<String, String> HARMLESS = Map.ofEntries(
             Map.entry("Address -> InetAddress", "it parses a literal, and asks no name server"),
@@ -59,12 +59,14 @@ class DeterminismTest {
             Map.entry("SignatureChecker -> HashMap", "the same"),
             Map.entry("ClusterConfigYaml -> Set", "the same, for the names of fields"),
             Map.entry("SharedSignature -> Map", "it fills an EnumMap"),
+            Map.entry("Limits -> Map", "the same"),
             Map.entry("ClientKeys -> ConcurrentHashMap", "a cache that the validating threads share"),
             Map.entry("SignatureChecker -> AtomicReferenceArray", "the same"),
             Map.entry("SignatureChecker -> LongAdder", "a metric"),
             Map.entry("SharedSignature -> ThreadLocal", "a cache for each of those threads"),
             Map.entry("KeyChange -> AtomicInteger", "a local counter"),
             Map.entry("Library -> Logger", "it warns once of an untested library"),
+            Map.entry("Library -> ConcurrentHashMap", "the same"),
             Map.entry("Library -> LoggerFactory", "the same"));
 
     @ArchTest
@@ -99,6 +101,8 @@ class DeterminismTest {
             calls(open.remove())
                     .flatMap(call -> call.getTarget().resolveMember().stream())
                     .filter(callee -> isHandwrittenCore(callee.getOwner()))
+                    .<JavaCodeUnit>flatMap(callee ->
+                            Stream.concat(Stream.of(callee), callee.getOwner().getStaticInitializer().stream()))
                     .filter(reached::add)
                     .forEach(open::add);
         }

@@ -19,14 +19,20 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
+import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.ReplicaProtocol;
 import dev.quorate.core.smr.execution.Execution;
+import dev.quorate.core.smr.replica.BaseReplica;
 import dev.quorate.core.smr.request.Replies;
 import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.wire.MessageValidator;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -40,8 +46,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps {@code smr.policy} from breaking safety (docs/internals/architecture.md, "Safety and policy"). It lists every effect and message
- * that policy creates, and every call with which policy changes the state of another class. The check cannot see into a callback that
- * policy is given, or a change to a collection that a query has returned.
+ * that policy creates, and every call with which policy changes the state of another class. The check cannot see into a lambda that
+ * policy is given, or a change to a collection that policy is given or that a query has returned.
  */
 @ArchTag("lint")
 @AnalyzeClasses(packages = "dev.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -62,9 +68,13 @@ class PolicyBoundaryTest {
             Map.entry("new Stripe", "the proposal that stripes restore is validated like any other"),
             Map.entry("Sealer.seal", "it signs only these messages"),
             Map.entry("Sealer.sealAll", "the same"),
+            Map.entry("MessageValidator.validate", "the driver takes only signed messages from stripes"),
+            Map.entry("Bytes.unsafeArray", "the erasure code only reads it"),
+            Map.entry("Bytes.unsafeBuffer", "the same"),
             Map.entry("Synchronizer.suspect", "a replica may ask for a view change at any time"),
             Map.entry("Synchronizer.onTick", "its timeouts lead only to such requests"),
             Map.entry("Synchronizer.setBusy", "it only delays such a request"),
+            Map.entry("StatusHandler.status", "a STATUS promises nothing"),
             Map.entry("Rejoins.startOver", "it only changes when a REJOIN is forwarded"),
             Map.entry("CatchUp.ask", "it only asks peers for what is committed"));
 
@@ -94,6 +104,14 @@ class PolicyBoundaryTest {
         void replies(Replies replies, RequestId question) {
             replies.toQuestion(question, 0, View.ZERO);
         }
+
+        void signsACopy(Sealer sealer, PrePrepare proposal) {
+            sealer.seal(proposal.with(Batch.MARKER));
+        }
+
+        void callsThroughAnInterface(ReplicaProtocol replica, Event event) {
+            replica.handle(event);
+        }
     }
 
     @ArchTest
@@ -105,23 +123,32 @@ class PolicyBoundaryTest {
                         SessionTable.class,
                         Replies.class,
                         Uploads.class,
-                        Effects.class);
+                        Effects.class,
+                        PrePrepare.class,
+                        ReplicaProtocol.class,
+                        BaseReplica.class);
         assertThat(powersOf(Set.of(breaches.get(Overreaching.class))))
                 .contains(
                         "new Persist",
                         "new Prepare",
                         "Execution.advance",
                         "SessionTable.schedule",
-                        "Replies.toQuestion")
+                        "Replies.toQuestion",
+                        "PrePrepare.with",
+                        "BaseReplica.handle")
                 .doesNotContain("Execution.scheduled");
     }
 
     private static Set<String> powersOf(Collection<JavaClass> classes) {
         Set<String> powers = new TreeSet<>();
-        classes.stream()
-                .flatMap(type -> type.getCodeUnits().stream())
-                .flatMap(PolicyBoundaryTest::callees)
-                .forEach(callee -> collect(callee, powers));
+        for (JavaClass type : classes) {
+            type.getCodeUnits().stream()
+                    .flatMap(PolicyBoundaryTest::callees)
+                    .forEach(callee -> collect(callee, powers));
+            type.getFieldAccessesFromSelf().stream()
+                    .filter(access -> isWrite(access) && isSafetyCode(access.getTargetOwner()))
+                    .forEach(access -> powers.add(access.getTargetOwner().getSimpleName() + "." + access.getName()));
+        }
         return powers;
     }
 
@@ -132,10 +159,21 @@ class PolicyBoundaryTest {
         } else if (callee.getModifiers().contains(JavaModifier.STATIC)
                 && isEffectOrMessage(callee.getRawReturnType())) {
             powers.add("new " + callee.getRawReturnType().getSimpleName());
-        } else if (callee instanceof JavaMethod
-                && (owner.isEquivalentTo(Sealer.class) || isCommand(callee, new HashSet<>()))) {
+        } else if (owner.isEquivalentTo(Sealer.class)
+                || owner.isEquivalentTo(MessageValidator.class)
+                || callee.getName().startsWith("unsafe")
+                || isCommand(callee, new HashSet<>())) {
             powers.add(owner.getSimpleName() + "." + callee.getName());
         }
+    }
+
+    private static boolean isSafetyCode(JavaClass type) {
+        return type.getPackageName()
+                .matches("dev\\.quorate\\.core\\.(smr(?!\\.policy)|pbft|minbft|quorum|message|wire(?!\\.proto))\\b.*");
+    }
+
+    private static boolean isWrite(JavaFieldAccess access) {
+        return access.getAccessType() == JavaFieldAccess.AccessType.SET;
     }
 
     private static boolean isEffectOrMessage(JavaClass type) {
@@ -144,16 +182,16 @@ class PolicyBoundaryTest {
 
     /** Whether it creates an effect or a message, or changes a field or a field's collection, by itself or through its callees. */
     private static boolean isCommand(JavaCodeUnit code, Set<JavaCodeUnit> seen) {
-        String home = code.getOwner().getPackageName();
-        if (!seen.add(code)
-                || home.startsWith(POLICY)
-                || !home.matches("dev\\.quorate\\.core\\.(smr|pbft|minbft)\\b.*")) {
+        // The unsigned CHECKPOINT in the certificate of an epoch's first state is no vote.
+        boolean isFirstCertificate = code.getOwner().isEquivalentTo(StableCertificate.class)
+                && code.getName().equals("ofBegin");
+        if (!seen.add(code) || !isSafetyCode(code.getOwner()) || isFirstCertificate) {
             return false;
         } else if (code.isConstructor()) {
             return isEffectOrMessage(code.getOwner());
         }
         Set<JavaFieldAccess> fields = code.getFieldAccesses();
-        boolean setsAField = fields.stream().anyMatch(it -> it.getAccessType() == JavaFieldAccess.AccessType.SET);
+        boolean setsAField = fields.stream().anyMatch(PolicyBoundaryTest::isWrite);
         boolean changesACollection =
                 fields.stream().anyMatch(it -> isCollection(it.getTarget().getRawType()))
                         && DeterminismTest.calls(code)
@@ -167,6 +205,20 @@ class PolicyBoundaryTest {
     }
 
     private static Stream<JavaCodeUnit> callees(JavaCodeUnit code) {
-        return DeterminismTest.calls(code).flatMap(access -> access.getTarget().resolveMember().stream());
+        return DeterminismTest.calls(code)
+                .flatMap(access -> access.getTarget().resolveMember().stream())
+                .flatMap(PolicyBoundaryTest::withOverrides);
+    }
+
+    /** A call of one of the core's methods may run any method that overrides it. */
+    private static Stream<JavaCodeUnit> withOverrides(JavaCodeUnit code) {
+        if (!(code instanceof JavaMethod) || !code.getOwner().getName().startsWith("dev.quorate.core")) {
+            return Stream.of(code);
+        }
+        Stream<JavaMethod> overrides = code.getOwner().getAllSubclasses().stream()
+                .flatMap(type -> type.getMethods().stream())
+                .filter(it -> it.getName().equals(code.getName())
+                        && it.getRawParameterTypes().equals(code.getRawParameterTypes()));
+        return Stream.concat(Stream.of(code), overrides);
     }
 }
