@@ -62,7 +62,7 @@ public final class StripeMemoryChecker {
         }
     }
 
-    /** What an owner holds in objects of the package {@code smr.stripe}. */
+    /** What an owner holds in objects of the package {@code smr.policy.stripe}. */
     private static final class HeldStripes {
         private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         private int positions;

@@ -25,17 +25,17 @@ class ExcusedWaitsTest extends TestParts {
     private static final int TENURE = 36;
 
     private final Request call = request(0);
-    private final PrimaryMonitor judge;
+    private final PrimaryMonitor monitor;
 
     ExcusedWaitsTest() {
         use(keys, new CommonParts());
-        judge = parts.monitor;
+        monitor = parts.monitor;
         parts.synchronizer.allowForUis(25);
         pass(TENURE);
-        judge.inherit(new Carryover.Judging(5, List.of()));
+        monitor.inherit(new Carryover.Judging(5, List.of()));
         for (int other = 1; other <= 3; other++) {
             RequestId id = new RequestId(new ClientId(other), 1, 1);
-            judge.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[1_000_000]))), false);
+            monitor.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[1_000_000]))), false);
         }
     }
 
@@ -44,7 +44,7 @@ class ExcusedWaitsTest extends TestParts {
     }
 
     private void pass(int ticks) {
-        repeat(ticks, () -> judge.onTick(new PrimaryMonitor.Progress(seq(0), seq(0), true, 0)));
+        repeat(ticks, () -> monitor.onTick(new PrimaryMonitor.Progress(seq(0), seq(0), true, 0)));
     }
 
     /** A busy primary gets notice first. */
@@ -56,33 +56,33 @@ class ExcusedWaitsTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"0, 200", "190000, 200", "1000000, 6800"})
     void onlyUisAndItsOwnSizeExcuseAComplaint(int bytes, long excusedMillis) {
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis, bytes));
+        monitor.onComplaint(new Complaint(CLIENT, excusedMillis, bytes));
         assertThat(suspects()).isFalse();
-        judge.onComplaint(new Complaint(CLIENT, excusedMillis + 1, bytes));
+        monitor.onComplaint(new Complaint(CLIENT, excusedMillis + 1, bytes));
         assertThat(suspects()).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"0, 0", "190000, 0", "1000000, 66"})
     void onlyItsOwnSizeExcusesARequestThatWaitsForATenure(int bytes, long excusedTicks) {
-        judge.onWaited(TENURE + excusedTicks - 1, request(bytes));
+        monitor.onWaited(TENURE + excusedTicks - 1, request(bytes));
         assertThat(suspects()).isFalse();
-        judge.onWaited(TENURE + excusedTicks, request(bytes));
+        monitor.onWaited(TENURE + excusedTicks, request(bytes));
         assertThat(suspects()).isTrue();
     }
 
     @Test
     void nothingExcusesOtherWorkThatWaitsForATenure() {
-        judge.onWaited(TENURE, "a checkpoint");
+        monitor.onWaited(TENURE, "a checkpoint");
         assertThat(suspects()).isTrue();
     }
 
     @Test
     void otherClientsDoNotExcuseAComparison() {
-        judge.onComplaint(new Complaint(CLIENT, 200, 33_333, 200, 0));
+        monitor.onComplaint(new Complaint(CLIENT, 200, 33_333, 200, 0));
         pass(1);
         assertThat(suspects()).isFalse();
-        judge.onComplaint(new Complaint(CLIENT, 201, 33_333, 201, 0));
+        monitor.onComplaint(new Complaint(CLIENT, 201, 33_333, 201, 0));
         pass(1);
         assertThat(suspects()).isTrue();
     }
@@ -90,35 +90,35 @@ class ExcusedWaitsTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"0, 35, false", "0, 36, true", "1000000, 101, false", "1000000, 102, true"})
     void aRepeatedRequestCountsAfterATenureAndTheTimeForItsSize(int bytes, int ticks, boolean counts) {
-        judge.onRepeated(request(bytes), false);
+        monitor.onRepeated(request(bytes), false);
         pass(ticks);
-        judge.onRepeated(request(bytes), false);
+        monitor.onRepeated(request(bytes), false);
         assertThat(suspects()).isEqualTo(counts);
     }
 
     @Test
     void aNewPrimaryIsNotBlamedForEarlierRepeats() {
-        judge.onRepeated(call, false);
+        monitor.onRepeated(call, false);
         pass(2 * TENURE);
-        judge.onEntered();
-        judge.onRepeated(call, false);
+        monitor.onEntered();
+        monitor.onRepeated(call, false);
         assertThat(suspects()).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource({"15, true", "16, false"})
     void repeatsAreRememberedForSixteenSessionsOfAClient(int laterSessions, boolean counts) {
-        judge.onRepeated(call, false);
+        monitor.onRepeated(call, false);
         for (long later = 1; later <= laterSessions; later++) {
-            judge.onRepeated(new Request(new RequestId(CLIENT, 1 + later, 1), Bytes.EMPTY), false);
+            monitor.onRepeated(new Request(new RequestId(CLIENT, 1 + later, 1), Bytes.EMPTY), false);
         }
         pass(2 * TENURE);
-        judge.onRepeated(call, false);
+        monitor.onRepeated(call, false);
         assertThat(suspects()).isEqualTo(counts);
     }
 
     @Test
     void aCallMayTakeHalfARetryAndItsUis() {
-        assertThat(judge.ticksForCall()).as("450 ms, rounded up").isEqualTo(5);
+        assertThat(monitor.ticksForCall()).as("450 ms, rounded up").isEqualTo(5);
     }
 }

@@ -120,7 +120,7 @@ public final class ServiceTimes {
     }
 
     /** What a call weighs when it is admitted, in bytes. An estimate that is out of date costs no more than the cluster's mean. */
-    public long weightInAdmission(ClientId client) {
+    long weightInAdmission(ClientId client) {
         return weight(Math.min(nanos(client), all.perCall()));
     }
 

@@ -173,7 +173,7 @@ public class InTransit {
     }
 
     /** The longest recent round trip to a peer, including one that has not ended. */
-    public long openRoundTrip(ReplicaId peer) {
+    long openRoundTrip(ReplicaId peer) {
         return Math.max(roundTrip(peer), silence(peer));
     }
 

@@ -65,7 +65,6 @@ public final class Pacing {
         this.checkpointPolicy = checkpointPolicy;
         this.synchronizer = synchronizer;
         this.monitor = monitor;
-        // Never more than a window above what is executed: beyond that, it is not known who has rejoined.
         pipeline = new Pipeline(
                 Math.min(limits.get(Limit.PIPELINE_DEPTH), limits.get(Limit.WINDOW)),
                 limits.period(Limit.VIEW_TIMEOUT),
@@ -145,8 +144,7 @@ public final class Pacing {
     private boolean holdsBack(ClientId client, long bytes) {
         return ahead.holdsBack(client)
                 || blocking.holdsBack(client, bytes)
-                // The primary's vote for the open one would wait behind this one, and backups allow for the time of
-                // only one.
+                // The primary's vote for the open one would wait behind this one, and backups allow for only one.
                 || (monitor.takesLong(bytes) && monitor.takesLong(pipeline.blockingBytes()));
     }
 
@@ -155,8 +153,7 @@ public final class Pacing {
     /** This replica proposes a batch with a time. */
     public void onProposed(SequenceNumber at, Batch batch) {
         batch.requests().forEach(blocking::onProposed);
-        // Very large requests must not pass for long links, or a faulty client could open the window for a queue of
-        // them.
+        // Very large requests must not pass for long links, or a faulty client could open the window for many.
         long mostBaseMillis = monitor.isVeryLarge(largestRequest(batch))
                 ? synchronizer.timeoutTicks() * limits.get(Limit.STATUS_INTERVAL)
                 : Long.MAX_VALUE;

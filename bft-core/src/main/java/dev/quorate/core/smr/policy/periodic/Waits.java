@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * Lists the {@link Work} that waits for the {@link Backlog}, and tells the {@link PrimaryMonitor} for how long the present primary has
- * kept it waiting. The judge does not hear of what a low {@link UiBudget} excuses.
+ * kept it waiting. The monitor does not hear of what a low {@link UiBudget} excuses.
  */
 public final class Waits {
 

@@ -21,7 +21,7 @@ class PrimaryMonitorTest extends TestParts {
     private static final ClientId CLIENT = new ClientId(0);
     private static final int TENURE = 30;
 
-    private final PrimaryMonitor judge = parts.monitor;
+    private final PrimaryMonitor monitor = parts.monitor;
     private long scheduled;
     private long finished;
 
@@ -38,15 +38,15 @@ class PrimaryMonitorTest extends TestParts {
     }
 
     private void tick(boolean isReady, long waited) {
-        judge.onTick(new PrimaryMonitor.Progress(seq(scheduled), seq(finished), isReady, waited));
+        monitor.onTick(new PrimaryMonitor.Progress(seq(scheduled), seq(finished), isReady, waited));
     }
 
     private boolean asksAfterComplaint(long lateMillis, long bytes) {
-        return asks(() -> judge.onComplaint(new Complaint(CLIENT, lateMillis, bytes)));
+        return asks(() -> monitor.onComplaint(new Complaint(CLIENT, lateMillis, bytes)));
     }
 
     private boolean asksAfterRepeat(long session, long number) {
-        return asks(() -> judge.onRepeated(new Request(new RequestId(CLIENT, session, number), Bytes.EMPTY), false));
+        return asks(() -> monitor.onRepeated(new Request(new RequestId(CLIENT, session, number), Bytes.EMPTY), false));
     }
 
     @Test
@@ -71,12 +71,12 @@ class PrimaryMonitorTest extends TestParts {
 
     @Test
     void anAnnouncementRestartsTheSilenceOnlyOnce() {
-        judge.onAnnounced(1_000_000);
+        monitor.onAnnounced(1_000_000);
         Runnable silence = () -> repeat(17, () -> tick(true, 99));
 
         repeat(2, () -> {
             assertThat(asks(silence)).isFalse();
-            judge.onProposalAnnounced(1_000_000);
+            monitor.onProposalAnnounced(1_000_000);
         });
 
         assertThat(asks(silence)).isFalse();
@@ -85,7 +85,7 @@ class PrimaryMonitorTest extends TestParts {
 
     @Test
     void aBusyPrimaryGetsOneNoticeOfThreeTimeoutsInWhichAComplaintDoesNotLapse() {
-        judge.onAnnounced(1_000_000);
+        monitor.onAnnounced(1_000_000);
         asksWithin(TENURE);
         assertThat(asksAfterComplaint(1, 0)).isFalse();
         assertThat(asksWithin(29)).isFalse();
@@ -99,7 +99,7 @@ class PrimaryMonitorTest extends TestParts {
     void aBusyPrimaryGetsNoNoticeIfItCouldSeeTheEndOfItsLongTenureComing(int age, boolean asksAtOnce) {
         parts.synchronizer.enter(new View(2));
         asksWithin(age - 1);
-        judge.onAnnounced(1_000_000);
+        monitor.onAnnounced(1_000_000);
         asksWithin(1);
 
         assertThat(asksAfterComplaint(1, 0)).isEqualTo(asksAtOnce);
@@ -126,10 +126,10 @@ class PrimaryMonitorTest extends TestParts {
 
     @Test
     void eachClientThatComplainsIsReportedOnceInAView() {
-        Runnable twice = () -> repeat(2, () -> judge.onComplaint(new Complaint(CLIENT, 1, 0)));
+        Runnable twice = () -> repeat(2, () -> monitor.onComplaint(new Complaint(CLIENT, 1, 0)));
         assertThat(step(twice).notices(Notice.class)).containsExactly(new Notice.ClientComplains(CLIENT, id(0)));
 
-        judge.onEntered();
+        monitor.onEntered();
 
         assertThat(step(twice).notices(Notice.ClientComplains.class)).hasSize(1);
     }
@@ -139,7 +139,7 @@ class PrimaryMonitorTest extends TestParts {
         asksWithin(TENURE - 1);
         asksAfterComplaint(1, 0);
 
-        judge.onEntered();
+        monitor.onEntered();
 
         assertThat(asksWithin(5)).isFalse();
     }
@@ -166,7 +166,7 @@ class PrimaryMonitorTest extends TestParts {
     void aCrowdOfClientsIsNoExcuse() {
         for (int client = 0; client < 200; client++) {
             RequestId id = new RequestId(new ClientId(client), 1, 1);
-            judge.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[33_333]))), false);
+            monitor.onScheduled(List.of(new Request(id, Bytes.wrap(new byte[33_333]))), false);
         }
         asksWithin(TENURE);
 
@@ -177,8 +177,8 @@ class PrimaryMonitorTest extends TestParts {
     void anythingThatWaitsForATenureIsAComplaint() {
         asksWithin(TENURE);
 
-        assertThat(asks(() -> judge.onWaited(TENURE - 1, "a REJOIN"))).isFalse();
-        assertThat(asks(() -> judge.onWaited(TENURE, "a REJOIN"))).isTrue();
+        assertThat(asks(() -> monitor.onWaited(TENURE - 1, "a REJOIN"))).isFalse();
+        assertThat(asks(() -> monitor.onWaited(TENURE, "a REJOIN"))).isTrue();
     }
 
     @Test
