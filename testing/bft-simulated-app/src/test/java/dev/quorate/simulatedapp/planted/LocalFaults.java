@@ -57,7 +57,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.MAKES_VALID,
                     "a primary ignores the limit of a batch",
-                    new Edit("smr/replica/Proposer", "[[limits.get(Limit.MAX_BATCH_REQUESTS)]]", "1000"),
+                    new Edit("smr/policy/pacing/Pacing", "[[limits.get(Limit.MAX_BATCH_REQUESTS)]]", "1000"),
                     pbft()),
             new PlantedFault(
                     Invariant.SILENT_UNTIL_REJOINED,
