@@ -95,6 +95,49 @@ class HeldStatesTest {
         assertThat(isGiven(next, LAGGARD)).isTrue();
     }
 
+    @Test
+    void aLeaseEndsOnceItsOwnHoldersHaveMovedOn() {
+        isGiven(newest, HOG);
+        pass(HeldStates.LEASE_TICKS);
+        long fetched = newest;
+        isGiven(fetched, LAGGARD);
+        checkpoint();
+
+        isGiven(newest, LAGGARD);
+
+        assertThat(states.has(new SequenceNumber(fetched))).isFalse();
+    }
+
+    @Test
+    void aPeerThatStopsAskingBlocksTheQueueOnlyAsLongAsALeaseLasts() {
+        isGiven(newest, HOG);
+        checkpoint();
+        isGiven(newest, ANOTHER);
+        pass(HeldStates.LEASE_TICKS);
+
+        isGiven(newest, LAGGARD);
+
+        assertThat(states.leased()).containsExactly(new SequenceNumber(newest));
+    }
+
+    @Test
+    void aContestedLeaseLastsTheLongestWaitFromItsOwnStart() {
+        isGiven(newest, HOG);
+        checkpoint();
+        isGiven(newest, LAGGARD);
+        isGiven(newest, HOG); // Ends its lease, and queues behind the other.
+        pass(5);
+        long fetched = newest;
+
+        for (int tick = 0; tick < HeldStates.LONGEST_WAIT_TICKS; tick++) {
+            assertThat(isGiven(fetched, LAGGARD)).isTrue();
+            isGiven(unstable(), HOG);
+            pass(1);
+        }
+
+        assertThat(isGiven(fetched, LAGGARD)).isFalse();
+    }
+
     private boolean isGiven(long at, ReplicaId to) {
         return states.lease(new SequenceNumber(at), to).isPresent();
     }

@@ -15,6 +15,8 @@ import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replica 1 makes offers as a source, and follows them in its own transfer. */
 class OfferStepsTest extends TestParts {
@@ -135,6 +137,19 @@ class OfferStepsTest extends TestParts {
         long offer = refuses(0);
         refuses(2);
         assertThat(target).isEqualTo(offer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true", "8, false"})
+    void theThirdSwitchFollowsAnOfferUnlessThatIsNoLaterThanTheTarget(long lost, boolean follows) {
+        repeat(2, this::checkpoint);
+        Offers offers = new Offers();
+        offers.onStable(new Stable(id(2), parts.checkpoints.certificate()));
+        offers.onRefusal(id(2));
+
+        repeat(2, () -> assertThat(offers.switchFrom(seq(lost))).isEmpty());
+
+        assertThat(offers.switchFrom(seq(lost)).isPresent()).isEqualTo(follows);
     }
 
     @Test

@@ -89,6 +89,25 @@ class StateTransferStepsTest extends TestParts {
     }
 
     @Test
+    void startingWithTheSameTargetKeepsTheProgress() {
+        begin(4);
+        IntStream.rangeClosed(0, 3).forEach(part -> gives(2, part));
+
+        begin(4);
+
+        assertThat(gives(2, 4).of(Effect.InstallState.class)).hasSize(1);
+    }
+
+    @Test
+    void aMalformedManifestIsRejectedEvenIfItHasTheRightDigest() {
+        Bytes malformed = Bytes.wrap(new byte[Long.BYTES + 1]);
+        stable(4, Manifest.root(seq(4), malformed));
+        transfer.start(parts.checkpoints.certificate());
+
+        assertThat(answers(2, 4, 0, malformed).rejections()).containsExactly(WRONG_DIGEST);
+    }
+
+    @Test
     void whileTheServiceRestoresAStateNothingElseIsFetched() {
         begin(4);
         IntStream.rangeClosed(0, 4).forEach(part -> gives(2, part));
@@ -192,6 +211,7 @@ class StateTransferStepsTest extends TestParts {
 
     @Test
     void t6LeasesAreRenewedWhileAnswersTakeLong() {
+        repeat(3, transfer::onTick);
         begin(4);
         assertThat(IntStream.rangeClosed(1, 30).filter(tick -> askedAtTick().contains("3:" + StateImage.NO_PART)))
                 .containsExactly(10, 20, 30);
@@ -207,6 +227,32 @@ class StateTransferStepsTest extends TestParts {
         assertThat(step(() -> repeat(50, transfer::onTick)).sent(FetchState.class))
                 .extracting(FetchState::sequenceNumber)
                 .containsOnly(seq(4));
+    }
+
+    @Test
+    void t7PeersThatStaySilentAreGivenUpInTheEndIfAnotherHasMovedOn() {
+        begin(4);
+        stable(8);
+        lacks(3, 0);
+        repeat(HeldStates.LONGEST_WAIT_TICKS - 1, transfer::onTick);
+
+        assertThat(step(transfer::onTick).sent(FetchState.class)).contains(new FetchState(SELF, seq(8), 0));
+    }
+
+    @Test
+    void aSingleSourceGetsItsWholeTimeAgainAfterAllPeersWereAskedAnew() {
+        begin(4);
+        repeat(HeldStates.LONGEST_WAIT_TICKS, transfer::onTick);
+        IntStream.of(0, 2, 3).forEach(peer -> lacks(peer, 0));
+        transfer.onTick();
+        gives(2, 0);
+        stable(8);
+        lacks(0, 0);
+        lacks(3, 0);
+
+        IntStream.rangeClosed(1, 3).forEach(part -> gives(2, part));
+
+        assertThat(gives(2, 4).of(Effect.InstallState.class)).hasSize(1);
     }
 
     @Test
@@ -270,12 +316,14 @@ class StateTransferStepsTest extends TestParts {
     void aReplicaThatGetsThereByExecutingKeepsItsState(boolean byTick) {
         begin(4);
         IntStream.rangeClosed(0, 3).forEach(part -> gives(2, part));
+        repeat(HeldStates.LEASE_TICKS / 2 - 1, transfer::onTick); // The next tick would renew the leases.
         executeUpTo(4);
 
         Step step = byTick ? step(transfer::onTick) : gives(2, 4);
 
         assertThat(step.effects()).containsExactly(new Effect.Report(new Notice.StateTransferFinished(seq(4))));
         assertThat(transfer.isRunning()).isFalse();
+        assertThat(gives(3, 4).rejections()).containsExactly(UNEXPECTED);
         transfer.onTick();
         assertThat(transfer.fetched()).isEmpty();
     }

@@ -2,8 +2,11 @@ package dev.quorate.core.smr.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.Limit;
+import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
@@ -13,28 +16,35 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.smr.state.TestImages;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What execution does about a new version of the service, and about sessions that end. */
+/** What execution does about reconfigurations, a new version of the service, and about sessions that end. */
 class ExecutionStepsTest extends TestParts {
     ExecutionStepsTest() {
         use(keys, new CommonParts());
     }
 
     private void raiseServiceVersion() {
-        ClusterConfig plan =
-                ClusterChange.of(keys.config()).raiseServiceVersion().next();
-        parts.epochEnd.execute(
-                SignedChange.of(keys.config(), plan, List.of(keys.replica(0), keys.replica(1), keys.replica(2)))
-                        .encode(),
-                seq(1));
+        parts.epochEnd.execute(signed(ClusterChange.of(keys.config()).raiseServiceVersion()), seq(1));
+    }
+
+    private Bytes signed(ClusterChange change) {
+        return SignedChange.of(keys.config(), change.next(), List.of(keys.replica(0), keys.replica(1), keys.replica(2)))
+                .encode();
+    }
+
+    private Request requestFor(ClusterChange change) {
+        return new Request(request(0, 1, 1).message().id(), signed(change), Request.Kind.CHANGE);
     }
 
     private StateImage endEpoch(boolean isMigrationUndone) {
@@ -61,6 +71,59 @@ class ExecutionStepsTest extends TestParts {
 
         assertThat(step(() -> parts.execution.beginInstall(seq(4), last)).effects())
                 .containsExactly(new Effect.InstallState(seq(4), last, version));
+    }
+
+    @Test
+    void onlyAChangeOfTheServiceVersionIsAMigration() {
+        ClusterConfig config = keys.config();
+
+        assertThat(ChangeKind.of(requestFor(ClusterChange.of(config).raiseServiceVersion()), config))
+                .isEqualTo(ChangeKind.MIGRATION);
+        assertThat(ChangeKind.of(requestFor(ClusterChange.of(config).limit(Limit.PIPELINE_DEPTH, 3)), config))
+                .isEqualTo(ChangeKind.PLAIN);
+    }
+
+    @Test
+    void aChangeThatADecisionRefusesDoesNotEndTheEpoch() {
+        Request change = requestFor(ClusterChange.of(keys.config()).raiseServiceVersion());
+        parts.execution.refuse((request, at) -> true);
+
+        schedule(Batches.of(List.of(keys.clientSealer(0).seal(change)), 0, Bytes.EMPTY, Bytes.EMPTY));
+        bare.complete(new Event.Executed(seq(1), List.of()));
+        executeUpTo(4);
+
+        assertThat(parts.execution.hasEnded()).isFalse();
+        assertThat(parts.sessions.answer(change.id()))
+                .contains(Result.refusedByDecision(CallRules.of(keys.config()).maxResultBytes()));
+    }
+
+    @Test
+    void aRecoveryMayEndTheEpochOnlyWhereTheProtocolAllowsIt() {
+        use(keys, new CommonParts() {
+            @Override
+            public ProtocolState protocolState(ClusterConfig config) {
+                return new ProtocolState() {
+                    @Override
+                    public SequenceNumber earliestEnd(SequenceNumber at) {
+                        return seq(Math.max(at.value(), 2));
+                    }
+                };
+            }
+        });
+
+        executeUpTo(1);
+        assertThat(parts.execution.mayEndNow()).isFalse();
+        executeUpTo(2);
+        assertThat(parts.execution.mayEndNow()).isTrue();
+    }
+
+    @Test
+    void theLastStateOfAnEpochKeepsTheNamesOfItsClients() {
+        ClusterConfig.ClientInfo bank = keys.config().clients().get(0).withName(Optional.of("bank"));
+        use(keys.in(keys.config().toBuilder().clients(List.of(bank)).build()), new CommonParts());
+        raiseServiceVersion();
+
+        assertThat(Bookkeeping.headOf(endEpoch(false)).retention().names()).containsOnly(Map.entry(bank.id(), "bank"));
     }
 
     @Test

@@ -198,6 +198,37 @@ class ExecutionTest extends TestParts {
         assertThat(parts.execution.waitsForStable()).as("but not for ever").isFalse();
     }
 
+    /** The states at 4 and 8 hold one and two small results, which are too many only together. */
+    private void fillTwoStates() {
+        use(4, SMALL.with(Limit.WINDOW, 16).with(Limit.MAX_RESULT_BYTES, 30_000).with(Limit.KEPT_RESULT_BYTES, 65_536));
+        for (int state = 1; state <= 2; state++) {
+            executeUpTo(4L * state - 1);
+            schedule(batchOf(request(state, 1, 1)));
+            completes(4L * state, Result.ok(Bytes.wrap(new byte[7_000])));
+            parts.execution.onTick();
+        }
+    }
+
+    @Test
+    void x4TheResultsOfUnstableStatesAddUpUntilAnInstallationReplacesThem() {
+        fillTwoStates();
+        assertThat(parts.execution.waitsForStable()).isTrue();
+
+        parts.execution.install(seq(4), state());
+
+        assertThat(parts.execution.waitsForStable()).isFalse();
+    }
+
+    @Test
+    void x4NothingIsRememberedOfTheResultsOfStableStates() {
+        UnstableResults unstable = new UnstableResults(SMALL);
+        unstable.add(seq(4), SMALL.get(Limit.KEPT_RESULT_BYTES), seq(0));
+
+        unstable.add(seq(8), 0, seq(4));
+
+        assertThat(unstable.areTooMany(seq(0))).isFalse();
+    }
+
     @Test
     void x4OnlyStatesAboveTheStableOneCountUpToAQuarterOfTheKeptResults() {
         UnstableResults unstable = new UnstableResults(SMALL.with(Limit.KEPT_RESULT_BYTES, 65_536));

@@ -81,6 +81,16 @@ class ExpiringResultsTest extends TestParts {
     }
 
     @Test
+    void onlyASweepThatDropsResultsIsReported() {
+        call(0, 1, PERIOD);
+
+        assertThat(step(() -> order(1, 1, 2 * PERIOD)).notices(Notice.ResultsExpired.class))
+                .isEmpty();
+        assertThat(step(() -> order(1, 2, 3 * PERIOD)).notices(Notice.ResultsExpired.class))
+                .containsExactly(new Notice.ResultsExpired(seq(3)));
+    }
+
+    @Test
     void aSessionInUseKeepsItsOlderResults() {
         call(0, 1, PERIOD);
         call(1, 1, 2 * PERIOD);

@@ -3,6 +3,7 @@ package dev.quorate.core.smr.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.Writes;
@@ -38,6 +39,7 @@ class ReplayCheckTest {
     private final Effects effects = new Effects();
     private final List<Results> log = new ArrayList<>();
 
+    private Window window;
     private ReplayCheck check;
     private boolean halted;
     private String haltReason = "";
@@ -45,7 +47,7 @@ class ReplayCheckTest {
 
     @BeforeEach
     void restart() {
-        Window window = new Window(keys.config().limits(), SequenceNumber.ZERO);
+        window = new Window(keys.config().limits(), SequenceNumber.ZERO);
         check = new ReplayCheck(SELF, keys.replicaSealer(1), window, effects);
         log.forEach(check::recall);
     }
@@ -178,6 +180,19 @@ class ReplayCheckTest {
     }
 
     @Test
+    void aReplayThatBeginsAtALaterBatchPasses() {
+        Event.Executed next = new Event.Executed(AT.next(), List.of(Result.ok(Bytes.EMPTY)));
+        results(true, "a");
+        check.onResults(next, true);
+        apply();
+        restart();
+
+        check.onResults(next, true);
+
+        assertThat(effects.take()).isEmpty();
+    }
+
+    @Test
     void aRefusalIsAnotherResultThanItsReason() {
         results(true, "a");
         restart();
@@ -272,6 +287,20 @@ class ReplayCheckTest {
                     .matches(effect -> effect instanceof Effect.Persist record && record.binds());
             restart();
         }
+    }
+
+    @Test
+    void resultsThatAreVoidedOrStableNeedNoSync() {
+        results(true, "wrong");
+        check.onDiverged();
+        apply();
+        check.syncResults();
+        assertThat(effects.take()).isEmpty();
+
+        results(true, "right");
+        window.moveTo(new SequenceNumber(keys.config().limits().get(Limit.CHECKPOINT_INTERVAL)));
+        check.syncResults();
+        assertThat(effects.take()).isEmpty();
     }
 
     @Test

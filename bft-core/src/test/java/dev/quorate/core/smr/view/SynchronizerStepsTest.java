@@ -2,6 +2,8 @@ package dev.quorate.core.smr.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.smr.Carryover;
@@ -21,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When replica 1 asks for another view, and when it leaves. The timeout is ten status intervals. */
 class SynchronizerStepsTest extends TestParts {
@@ -184,9 +187,14 @@ class SynchronizerStepsTest extends TestParts {
         assertThat(wishes(renewDuring(holder, ticks, hadComplaints))).isEqualTo(asks ? List.of(3L) : List.of());
     }
 
-    @Test
-    void theClockOfAnInterruptedTenureKeepsRunning() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theClockOfAnInterruptedTenureKeepsRunning(boolean whileGathering) {
         renewDuring(3, 14);
+        if (whileGathering) {
+            asks(2, 3);
+            asks(3, 3);
+        }
         repeat(10, () -> tick(0));
         areIn(3, 2, 3);
         synchronizer.enter(new View(3));
@@ -196,6 +204,26 @@ class SynchronizerStepsTest extends TestParts {
         tick(0);
 
         assertThat(wishes(complains())).containsExactly(4L);
+    }
+
+    /** Of three replicas, the one after an unreachable successor is also the one whose turn was last. */
+    @Test
+    void thePrimaryAfterAnUnreachableOneHasATenureAfterARenewal() {
+        use(ConfigAndKeys.of(Protocol.MINBFT, 3, 1, SMALL), new CommonParts());
+        renewDuring(1, 5);
+        synchronizer.onDisconnected(id(2));
+
+        synchronizer.enter(new View(3));
+
+        assertThat(complains().effects()).isEmpty();
+    }
+
+    @Test
+    void thereIsTimeOnlyForUisThatTakeLessThanHalfTheTimeout() {
+        synchronizer.allowForUis(25);
+
+        assertThat(synchronizer.hasTimeForUis(23)).isTrue();
+        assertThat(synchronizer.hasTimeForUis(24)).isFalse();
     }
 
     @Test

@@ -129,6 +129,55 @@ class GracePeriodTest extends TestParts {
                 .isEqualTo(1);
     }
 
+    @Test
+    void aDisconnectedPrimaryStaysSuspectWhileItsNewViewIsOverdue() {
+        Arrays.fill(roundTrips, 999);
+        parts.synchronizer.onDisconnected(id(2));
+        repeat(10, () -> tick(0));
+        parts.synchronizer.onTimer(new TimerId(TimerId.Kind.VIEW, NEXT));
+
+        repeat(
+                20,
+                () -> assertThat(step(() -> tick(0)).sent(ReqViewChange.class)).hasSize(1));
+    }
+
+    @Test
+    void roundTripsAreMeasuredWhileAQuorumGathers() {
+        gather();
+
+        tick(0);
+
+        assertThat(probes).isNotEmpty();
+    }
+
+    @Test
+    void theTimeUntilAQuorumHasGatheredDoesNotUseUpTheGracePeriod() {
+        gather();
+        tickMillis = 150;
+        repeat(100, () -> tick(0));
+        IntStream.of(2, 3).forEach(peer -> parts.synchronizer.onPeerView(id(peer), NEXT));
+        repeat(10, () -> tick(0));
+        parts.synchronizer.onTimer(new TimerId(TimerId.Kind.VIEW, NEXT));
+
+        assertThat(step().sent(ReqViewChange.class)).isEmpty();
+    }
+
+    /** Starts again, and leaves for the next view before any peer has. */
+    private void gather() {
+        use(keys, new CommonParts());
+        IntStream.of(2, 3).forEach(peer -> parts.synchronizer.onPeerViewRequest(id(peer), NEXT));
+    }
+
+    @Test
+    void aSilenceIsExtendedIfThePeersHaveOnlyJustBecomeSlow() {
+        repeat(5, () -> tick(0));
+        parts.synchronizer.enter(NEXT);
+        parts.synchronizer.onProgress();
+        Arrays.fill(roundTrips, 4);
+
+        assertThat(ticksUntilItAsks(this::tick)).isEqualTo(29);
+    }
+
     private void enterSlowly() {
         Arrays.fill(roundTrips, 4);
         repeat(20, () -> tick(0));
