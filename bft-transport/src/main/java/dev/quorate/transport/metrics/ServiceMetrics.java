@@ -16,9 +16,4 @@ public record ServiceMetrics(Map<Limit, Double> quotaRatios, Map<Limit, Duration
         quotaRatios = Map.copyOf(quotaRatios);
         quotaForecasts = Map.copyOf(quotaForecasts);
     }
-
-    /** Without forecasts. */
-    public ServiceMetrics(Map<Limit, Double> quotaRatios, long failedTimers) {
-        this(quotaRatios, Map.of(), failedTimers);
-    }
 }
