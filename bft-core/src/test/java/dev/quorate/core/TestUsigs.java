@@ -14,6 +14,7 @@ import dev.quorate.usig.UsigIdentity;
 import dev.quorate.usig.UsigProvider;
 import dev.quorate.usig.UsigVerifier;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,6 +104,7 @@ public final class TestUsigs {
         /** Its last UI, if it is durable. */
         private List<IssuedUi> kept = List.of();
 
+        private Duration expectedUiTime = Duration.ZERO;
         private UsigDurability durability = UsigDurability.VOLATILE;
 
         private Counter(int replica, long epoch) {
@@ -146,6 +148,15 @@ public final class TestUsigs {
         @Override
         public Optional<UsigBudget> budget() {
             return budget;
+        }
+
+        public void setExpectedUiTime(Duration time) {
+            expectedUiTime = time;
+        }
+
+        @Override
+        public Duration expectedUiTime() {
+            return expectedUiTime;
         }
 
         /** Starts a new epoch. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.View;
 import dev.quorate.core.map.NodeId;
+import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Committed;
+import dev.quorate.core.message.FetchBatch;
 import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchLog;
 import dev.quorate.core.message.FetchState;
@@ -58,6 +61,44 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
+    void aNewGapIsAskedForAtOnceAfterALongQuietTime() {
+        start(2, 3);
+        ticks(10);
+        prepare(0, 1, batch(1));
+        on(prepare(0, 2, batch(2)));
+
+        assertThat(asked(ticks(1))).hasSize(1);
+    }
+
+    @Test
+    void aCommittedBatchThatWaitsBehindAGapIsNotFetched() {
+        start(2, 3);
+        prepare(0, 0, Batches.nullBatch());
+        on(stableAt(4), prepare(0, 1, batch(1)));
+
+        Step step = peersReport(batch(1));
+
+        assertThat(step.sent(FetchBatch.class)).isEmpty();
+        assertThat(step.of(Effect.Execute.class)).hasSize(1);
+    }
+
+    @Test
+    void aBatchThatIsBeingFetchedMayAlsoComeWithItsProposalBehindAGap() {
+        start(2, 3);
+        prepare(0, 0, Batches.nullBatch());
+        on(stableAt(4));
+        assertThat(peersReport(batch(1)).sent(FetchBatch.class)).hasSize(1);
+
+        assertThat(on(prepare(0, 1, batch(1))).of(Effect.Execute.class)).hasSize(1);
+    }
+
+    /** Both peers say that this batch is committed at position 1. */
+    private Step peersReport(Batch batch) {
+        return on(
+                seal(new Committed(id(0), seq(1), digests(batch))), seal(new Committed(id(1), seq(1), digests(batch))));
+    }
+
+    @Test
     void aStreamThatHasMovedInTheLastIntervalIsNotAskedFor() {
         start(2, 5);
         ticks(1);
@@ -102,6 +143,16 @@ final class FetchLogTest extends Solo {
         assertThat(isAskedFor(0, 1).recipients()).hasSize(1);
         ticks(1);
         assertThat(isAskedFor(0, 1).recipients()).hasSize(2);
+    }
+
+    @Test
+    void t5ABatchThatIsNotSentAgainStillUsesUpTheBudgetOfMessages() {
+        start(2, 3);
+        on(prepare(0, 1, batch(1, Cluster.START, 2000)));
+        Verified<FetchLog> fetch = seal(new FetchLog(id(1), id(0), 1));
+        IntStream.range(0, StatusHandler.MESSAGES).forEach(i -> on(fetch));
+
+        assertThat(on(fetch).rejections()).containsExactly(QUOTA_EXCEEDED);
     }
 
     @Test
@@ -180,9 +231,39 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
+    void aPeerIsPromptedToFetchOnlyIfItLacksMessagesAndHasExecutedLess() {
+        start(2, 3);
+        on(prepare(0, 1, Batches.nullBatch()));
+        on(new Event.Executed(seq(1), List.of()));
+        ticks(1);
+
+        assertThat(answerTo(1, List.of(0L, 0L, 0L))).isEmpty();
+        assertThat(answerTo(0, List.of(1L, 0L, 1L))).isEmpty();
+        assertThat(answerTo(0, List.of(0L, 0L, 0L))).hasSize(1);
+    }
+
+    private List<MinStatus> answerTo(long executed, List<Long> handled) {
+        return on(seal(new MinStatus(id(1), View.ZERO, false, seq(0), seq(executed), handled)))
+                .sent(MinStatus.class);
+    }
+
+    @Test
+    void aStuckReplicaRepeatsItsStatusSoonerOnceAStreamHasMoved() {
+        start(0, 5);
+        on(cluster.keys.request(cluster.first, 1, Bytes.EMPTY));
+        ticks(4);
+        assertThat(ticks(1).sent(MinStatus.class)).isEmpty();
+
+        on(commit(1, last(MinPrepare.class)));
+
+        assertThat(ticks(1).sent(MinStatus.class)).hasSize(1);
+    }
+
+    @Test
     void v8TheBeginningOfAViewFollowsItsFirstVote() {
         start(2, 3);
-        on(viewChange(1, 1), newView(1, 0, 0, 1), begun(beginning(1, 0), 0, 1), prepare(1, 1, batch(1)));
+        on(viewChange(1, 1), newView(1, 0, 0, 1), begun(beginning(1, 0), 0, 1));
+        on(prepare(1, 1, batch(1)), prepare(1, 2, batch(2)));
 
         assertThat(isAskedFor(1, 1).sent(Message.class))
                 .extracting(Message::type)
@@ -190,7 +271,8 @@ final class FetchLogTest extends Solo {
                         MessageType.MIN_VIEW_CHANGE,
                         MessageType.MIN_NEW_VIEW,
                         MessageType.MIN_PREPARE,
-                        MessageType.MIN_BEGIN);
+                        MessageType.MIN_BEGIN,
+                        MessageType.MIN_PREPARE);
     }
 
     @Test

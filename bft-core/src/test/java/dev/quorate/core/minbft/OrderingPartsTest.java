@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
+import dev.quorate.core.legacy.CompatibleMinBft;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Beginning;
 import dev.quorate.core.message.Checkpoint;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinBegin;
 import dev.quorate.core.message.MinPast;
@@ -16,6 +18,7 @@ import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Signed;
+import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -28,7 +31,9 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -200,9 +205,7 @@ final class OrderingPartsTest extends StreamParts {
 
     /** It moves the start of stream 0 to that counter. */
     private MinStarts startsAt(long counter) {
-        return new MinStarts(
-                id(2),
-                Unsigned.certificate(2, id -> new Checkpoint(id(id), seq(8), ROOT, History.from(counter, 1, 1))));
+        return new MinStarts(id(2), certificate(8, counter, 1, 1));
     }
 
     @Test
@@ -248,6 +251,92 @@ final class OrderingPartsTest extends StreamParts {
         assertThat(step(() -> repeat(2, () -> oldCopy.requireCertifiedBefore(2)))
                         .of(Effect.Halt.class))
                 .hasSize(1);
+    }
+
+    /** The checkpoint at 4 is stable. The state at 8 has these starts, and is stored but not stable. */
+    private void storeStateWithStarts(long... counters) {
+        storeStateAt(4);
+        stable(4, state().root(seq(4)));
+        schedule(Batches.of(next(new MinStarts(id(0), certificate(4, counters)))));
+        parts.execution.complete(new Event.Executed(seq(5), List.of()), View.ZERO);
+        storeStateAt(8);
+    }
+
+    private void storeStateAt(long at) {
+        executeUpTo(at);
+        parts.checkpoints.begin(seq(at), Bookkeeping.of(Bytes.EMPTY));
+        parts.checkpoints.complete(new Event.SnapshotTaken(seq(at), state()));
+    }
+
+    private static StableCertificate certificate(long at, long... counters) {
+        return Unsigned.certificate(2, id -> new Checkpoint(id(id), seq(at), ROOT, History.from(counters)));
+    }
+
+    private void restart(StoreGaps gaps, Event.Recovered memory) {
+        new Restart(parts, streams, new ViewChangeHandler(parts, rules, log), gaps)
+                .replay(keys.config().epoch(), memory);
+    }
+
+    private static Event.Recovered storeWith(Verified<? extends Message> record) {
+        return new Event.Recovered(new TreeMap<>(Map.of(seq(8), state())), List.of(record), false, false);
+    }
+
+    @Test
+    void u6MessagesAreKeptUntilTheStateWithTheirStartsIsStable() {
+        storeStateWithStarts(5, 1, 1);
+        starts.forget();
+        assertThat(streams.of(id(0)).start()).isEqualTo(1);
+
+        stable(8, state().root(seq(8)));
+        starts.forget();
+
+        assertThat(streams.of(id(0)).start()).isEqualTo(5);
+    }
+
+    @Test
+    void u4AStableStateWithStartsBeyondItsUsigStopsAReplica() {
+        storeStateWithStarts(1, 2, 1);
+        stable(8, state().root(seq(8)));
+
+        assertThat(step(starts::forget).of(Effect.Halt.class)).hasSize(1);
+    }
+
+    @Test
+    void c4AfterARestartAProposalBeforeTheStartStillBindsItsPrimary() {
+        storeStateWithStarts(1, 2, 1);
+        stable(8, state().root(seq(8)));
+
+        restart(StoreGaps.NONE, storeWith(header(prepare(1, 3))));
+
+        assertThat(ordering.proposed(FIRST)).isEqualTo(seq(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 3"})
+    void onlyAStoreOfVersion1StartsItsStreamsWhereTheStableCertificateSays(boolean isOfVersion1, long start) {
+        parts.checkpoints.learn(certificate(8, 3, 1, 1));
+        repeat(2, () -> past(0));
+        Event.Recovered memory = storeWith(prepare(0, 9));
+
+        restart(
+                (isOfVersion1 ? new CompatibleMinBft() : rules)
+                        .gaps(keys.config().epoch(), memory),
+                memory);
+
+        assertThat(streams.of(id(0)).start()).isEqualTo(start);
+        assertThat(handled).hasSize(isOfVersion1 ? 1 : 0);
+    }
+
+    @Test
+    void u6OfCertificatesWithTheSameGainTheOneWithMoreSignersIsOrdered() {
+        for (int signer = 0; signer < 3; signer++) {
+            parts.checkpoints.add(next(new Checkpoint(id(signer), seq(8), ROOT, History.from(5, 1, 1))));
+        }
+
+        MinStarts ordered =
+                (MinStarts) ordering.ownBatch(seq(9)).flatMap(Batch::ofReplica).orElseThrow();
+
+        assertThat(ordered.certificate().checkpoints()).hasSize(3);
     }
 
     @Test

@@ -2,16 +2,20 @@ package dev.quorate.core.minbft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.MinAccept;
 import dev.quorate.core.message.MinCommit;
 import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinStarts;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.replica.BareReplica;
 import dev.quorate.core.smr.replica.ReplicaParts;
@@ -65,6 +69,16 @@ final class ReplicaStepsTest extends Solo {
     }
 
     @Test
+    void x4TheLogKeepsNoPositionAWindowBelowTheStableCheckpoint() {
+        start(2, 5);
+        on(prepare(0, 4, batch(1)), prepare(0, 5, batch(2)));
+
+        on(stableAt(12));
+
+        assertThat(replica.logSize()).isEqualTo(1);
+    }
+
+    @Test
     void onlyAProposalOfThePresentViewCountsAsOrderedInIt() {
         start(2, 5);
         on(prepare(0, 1, batch(1)), commit(1, prepare(0, 2, batch(2))));
@@ -73,6 +87,40 @@ final class ReplicaStepsTest extends Solo {
         wish(1, 0, 1, 3);
 
         assertThat(replica.orderedInView()).isEqualTo(seq(0));
+    }
+
+    @Test
+    void nothingCountsAsOrderedInAViewThatTakesNothingOver() {
+        start(2, 5);
+        on(prepare(0, 1, batch(1)));
+
+        Step step = on(begun(beginning(1, 4), 1, 3, 4));
+
+        assertThat(step.notices(Notice.ViewEntered.class)).hasSize(1);
+        assertThat(replica.orderedInView()).isEqualTo(seq(0));
+    }
+
+    @Test
+    void u6ABackupShowsOverdueStartsToEachNewPrimary() {
+        start(2, 3);
+        on(seal(new MinStarts(
+                id(0), Unsigned.certificate(2, id -> new Checkpoint(id(id), seq(8), Unsigned.ROOT, from(99, 1, 1))))));
+        assertThat(ticks(3).sent(MinStarts.class)).hasSize(1);
+
+        on(begun(beginning(1, 0), 0, 1));
+
+        assertThat(ticks(3).sent(MinStarts.class)).hasSize(1);
+    }
+
+    @Test
+    void theViewTimeoutAllowsForTheDeclaredUiTimeBeforeTheFirstUi() {
+        start(2, 3);
+        Duration usual = replica.status().patience().viewTimeout();
+        usig.setExpectedUiTime(Duration.ofMillis(250));
+
+        restart();
+
+        assertThat(replica.status().patience().viewTimeout()).isEqualTo(usual.plusMillis(8 * 250));
     }
 
     @Test

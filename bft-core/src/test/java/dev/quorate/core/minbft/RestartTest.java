@@ -151,6 +151,21 @@ final class RestartTest extends History {
         assertThat(machine(0).executed).hasSizeGreaterThanOrEqualTo(8);
     }
 
+    @Test
+    void c4APrimaryThatRestartsWithoutItsStateContinuesAfterItsOwnProposals() {
+        begin(3);
+        machine(0).hold(Event.SnapshotTaken.class);
+        cluster.execute(Cluster.INTERVAL + 2);
+        machine(0).restart();
+        machine(0).release();
+        cluster.tick(8);
+
+        cluster.execute(1);
+
+        assertThat(machine(2).executed).hasSize(cluster.requests());
+        assertThat(machine(2).status().view()).isEqualTo(View.ZERO);
+    }
+
     /** If it went on behind the state, its proposals would have a gap, and the next view would have to fill that. */
     @Test
     void aPrimaryThatWasLeftBehindProposesNothingMoreInItsView() {

@@ -105,6 +105,17 @@ final class StreamCapacityTest extends StreamParts {
     }
 
     @Test
+    void x4AVoteIsChargedAsIgnoredOnlyOnceItsPositionIsSettled() {
+        stream.offer(1, prepare(0, 2));
+        stream.advance(true, beginning);
+        assertThat(fill(of16Kib())).isEqualTo(1026);
+
+        stream.startFrom(StreamPosition.FIRST, seq(4), View.ZERO);
+
+        assertThat(fill(of16Kib())).isEqualTo(1025);
+    }
+
+    @Test
     void x4NoMoreThan1024MessagesWait() {
         Waiting waiting = new Waiting(false);
         Verified<MinPast> small = past(0);
@@ -127,6 +138,15 @@ final class StreamCapacityTest extends StreamParts {
 
         assertThat(waiting.all()).hasSize(32);
         assertThat(waiting.first().getKey()).isEqualTo(3);
+    }
+
+    @Test
+    void theFirstMessageWaitsHoweverLargeItIs() {
+        Waiting waiting = new Waiting(false);
+
+        waiting.add(1, next(new MinPast(id(0), Bytes.wrap(new byte[32 << 20]))));
+
+        assertThat(waiting.all().size()).isEqualTo(1);
     }
 
     @Test

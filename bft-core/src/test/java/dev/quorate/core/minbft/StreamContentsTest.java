@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPast;
 import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
@@ -146,6 +149,26 @@ final class StreamContentsTest extends StreamParts {
         streams.startFrom(starts(4, History.from(1, 2, 1)), false);
 
         assertThat(streams.own().sender.isSettled(vote)).isTrue();
+    }
+
+    @Test
+    void v4AReplicaThatJoinsItsOwnStreamInTheMiddleDoesNotDoubtItsNextNewView() {
+        streams.own().startFrom(new StreamPosition(2, Optional.empty()), seq(4), new View(1));
+        append(leave(1, 1), true);
+
+        MinNewView own = new MinNewView(SELF, new View(1), seq(4), List.of(id(0), SELF));
+
+        assertThat(streams.own().counts(own, Optional.empty())).isTrue();
+    }
+
+    @Test
+    void aPrimaryReliesOnAStreamUpToAndIncludingTheLastMessageThatItNeeds() {
+        List.of(prepare(0, 1), leave(0, 1), past(0))
+                .forEach(said -> append(said, !(said.message() instanceof MinPast)));
+
+        ofPrimary.relyOn(MinViewChange.class::isInstance);
+
+        assertThat(IntStream.of(1, 2, 3).filter(ofPrimary::isReliedOn)).containsExactly(1, 2);
     }
 
     @Test

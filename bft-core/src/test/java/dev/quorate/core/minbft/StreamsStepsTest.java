@@ -20,6 +20,7 @@ import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.replica.ReplicaParts;
@@ -27,6 +28,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -402,6 +404,15 @@ final class StreamsStepsTest extends StreamParts {
                         new Effect.Persist(seq(0), parts.sealer.draft(message)),
                         new Effect.Certify(parts.sealer.toCertify(message)));
         assertThat(handled).isEmpty();
+    }
+
+    @Test
+    void c6AReplicaThatHasLostItsStoreHaltsRatherThanCertifyAMessage() {
+        bare.handle(new Event.Recovered(new TreeMap<>(), List.of(), true, false));
+
+        Step step = step(() -> streams.send(new MinViewChange(SELF, new View(1))));
+
+        assertThat(step.effects()).singleElement().isInstanceOf(Effect.Halt.class);
     }
 
     @Test

@@ -108,6 +108,25 @@ class AbstentionTest {
     }
 
     @Test
+    void aProposalIsNotRepeatedToAPeerThatHasVotedWhileItIsUnpreparedHere() {
+        primary.on(request).whatever().after(prepare(1, 0, 1, batch)).afterTicks(1);
+
+        assertThat(primary.on(status(1, 0, 0)).sent(PrePrepare.class)).isEmpty();
+        assertThat(primary.on(status(2, 0, 0)).sent(PrePrepare.class)).hasSize(1);
+    }
+
+    @Test
+    void aPrimaryDoesNotResignForLackOfVotersBeforeItsViewHasBegun() {
+        Batch missing = batch(backup.request(0, 2, "b"));
+        backup.after(prePrepare(0, 1, batch)).afterTicks(1);
+        backup.after(viewChange(0, 1, ViewMessages.prepared(0, 2, missing, 2, 3)), viewChange(2, 1));
+        backup.after(new ReqViewChange(new ReplicaId(2), new View(2)));
+        backup.on(new Event.PeerDisconnected(new ReplicaId(3))).whatever().afterTicks(2);
+
+        assertThat(backup.status().view()).isEqualTo(new View(1));
+    }
+
+    @Test
     void aPositionThatWasUnpreparedInTheLastViewDoesNotCountAgainstTheNextPrimary() {
         backup.after(prePrepare(0, 1, batch)).afterTicks(1).after(viewChange(0, 1), viewChange(2, 1));
         backup.on(request).whatever().after(new ReqViewChange(new ReplicaId(2), new View(2)));

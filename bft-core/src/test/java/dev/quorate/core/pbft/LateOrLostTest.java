@@ -121,6 +121,21 @@ class LateOrLostTest {
     }
 
     @Test
+    void aPeerThatLacksNothingIsNotProbed() {
+        assertThat(peerIsAt(0).effects()).isEmpty();
+    }
+
+    @Test
+    void v8APeerInAnEarlierViewGetsTheNewViewThoughItKeepsExecuting() {
+        backup.commits(1, Steps.batch(request)).whatever().executed(1, "").whatever();
+        backup.after(ViewMessages.newView(2));
+
+        answer(peerIsAt(0));
+
+        assertThat(peerIsAt(1).sent(NewView.class)).hasSize(1);
+    }
+
+    @Test
     void anAnnouncementGetsNoAnswer() {
         backup.on(FetchCommitted.announcing(new ReplicaId(0), 1 << 20)).nothingElse();
         backup.on(FetchCommitted.announcing(new ReplicaId(2), 1 << 20)).nothingElse();

@@ -165,6 +165,8 @@ class SharedVotesTest {
         Batch b = batch(backup.request(0, 2, "x"));
         backup.recovers(prePrepare(0, 1, a), Steps.prepare(2, 0, 1, a), Steps.prepare(1, 0, 1, a), prePrepare(0, 2, b))
                 .whatever()
+                .drained()
+                .nothingElse()
                 .afterTicks(2);
         assertThat(signer.lengths()).hasSize(1);
         assertThat(backup.on(Steps.status(3, 0, 0)).sent(Prepare.class)).hasSize(2);

@@ -41,6 +41,7 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Castro and Liskov 1999, section 4.4, step by step. Replica 2 is a backup, and replica 1 the primary of view 1. */
@@ -179,6 +180,28 @@ class ViewChangeStepsTest {
     }
 
     @Test
+    void v6APrimaryAsksForFurtherBatchesAsSoonAsOneHasCome() {
+        PreparedCertificate[] prepared = LongStream.rangeClosed(1, 9)
+                .mapToObj(at -> prepared(0, at, batch(next.request(0, at, "a")), 2, 3))
+                .toArray(PreparedCertificate[]::new);
+        Steps primary = Steps.backup(1).after(viewChange(0, 1, prepared), viewChange(3, 1));
+
+        assertThat(primary.on(body(0, 1, batch)).sent(FetchBatch.class))
+                .extracting(FetchBatch::sequenceNumber)
+                .containsExactly(seq(9));
+    }
+
+    @Test
+    void v6ABatchThatDidNotComeForOneViewIsFetchedAgainForALaterOne() {
+        PreparedCertificate prepared = prepared(0, 1, batch, 2, 3);
+        next.after(viewChange(0, 1, prepared), viewChange(3, 1), wish(0, 2), wish(3, 2))
+                .afterTicks(2);
+        next.after(viewChange(0, 5, prepared), viewChange(3, 5));
+
+        assertThat(next.on(body(0, 1, batch)).sent(NewView.class)).hasSize(1);
+    }
+
+    @Test
     void v6APrimaryFetchesNothingThatItHoldsOrThatIsStable() {
         next.after(stable(0, 4, ROOT), prePrepare(0, 6, batch), viewChange(0, 1));
         PreparedCertificate[] prepared = {
@@ -282,6 +305,15 @@ class ViewChangeStepsTest {
     }
 
     @Test
+    void thePrimaryIsAlsoAskedForAMissingBatchBehindOneThatIsHeld() {
+        Steps amongSilentPeers = Steps.withProbes(2)
+                .after(newView(1, Batches.nullBatch(), batch))
+                .afterTicks(3);
+
+        amongSilentPeers.on(TICK).sends(1, fetch(2, 2, batch));
+    }
+
+    @Test
     void theBatchMayAlsoComeWithTheProposal() {
         backup.after(newView(1, batch));
 
@@ -375,6 +407,15 @@ class ViewChangeStepsTest {
     }
 
     // --- the store
+
+    @Test
+    void c4APrimaryThatRestartsAfterAMarkerProposesAtNoVoidPosition() {
+        Steps primary =
+                Steps.replica(0, SMALL).recovers(prePrepare(0, 1, Batch.MARKER)).whatever();
+
+        assertThat(primary.on(primary.request(0, 1, "a")).sent(PrePrepare.class))
+                .containsExactly(prePrepare(0, 5, batch));
+    }
 
     @Test
     void c5TheViewIsStoredAgainBeforeOlderRecordsAreDiscarded() {
