@@ -10,12 +10,15 @@ import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
+import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
@@ -23,6 +26,7 @@ import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,5 +161,48 @@ class StoredStateStepsTest extends TestParts {
                 3, id -> new Checkpoint(id(id), seq(4), Unsigned.ROOT).endingWith(Digest.sha256(next)));
         recover(Map.of(), false, new Handover(id(0), end, next));
         assertThat(on(new Event.Started(Bytes.EMPTY)).of(Effect.EndEpoch.class)).hasSize(1);
+    }
+
+    @Test
+    void aCheckpointThatStoredVotesMakeStableGetsItsProofStored() {
+        Step recovery = recover(
+                Map.of(),
+                false,
+                IntStream.range(0, 3).mapToObj(id -> Unsigned.checkpoint(id, 4)).toArray(ReplicaMessage[]::new));
+
+        assertThat(recovery.of(Effect.Persist.class))
+                .flatMap(persist -> Envelope.unverified(persist.record()).stream()
+                        .map(Envelope::type)
+                        .toList())
+                .containsExactly(MessageType.STABLE);
+    }
+
+    @Test
+    void aStoredStateThatIsWrongIsFetchedAsSoonAsTheServiceIsFree() {
+        recover(Map.of(seq(4), state("wrong")), false, proof(4));
+        assertThat(on(new Event.Started(Bytes.EMPTY)).sent(FetchState.class)).isEmpty();
+        assertThat(on(new Event.StateInstalled(seq(4))).sent(FetchState.class)).isNotEmpty();
+    }
+
+    /** Replica 2 gives the state at 4. Returns the end of the round in which the service has it. */
+    private Step transfer() {
+        pass(5);
+        IntStream.rangeClosed(0, image.chunks().size())
+                .forEach(part -> on(new Event.Received(sealed(new StatePart(id(2), seq(4), part, image.part(part))))));
+        List<Effect> effects = new ArrayList<>(replica.handle(new Event.StateInstalled(seq(4))));
+        effects.addAll(replica.handle(new Event.Drained(0)));
+        return new Step(effects);
+    }
+
+    @Test
+    void aPrimaryProposesAfterTheStateThatItHasFetched() {
+        replica = new PbftReplica(keys.config(), id(0), keys.replicaSealer(0), false, new PbftParts());
+        on(new Event.Started(Unsigned.ROOT.toBytes()));
+        on(new Event.Received(sealed(proof(4))));
+        on(new Event.Received(request(0, 1, 1)));
+
+        assertThat(transfer().sent(PrePrepare.class))
+                .extracting(PrePrepare::sequenceNumber)
+                .containsExactly(seq(5));
     }
 }

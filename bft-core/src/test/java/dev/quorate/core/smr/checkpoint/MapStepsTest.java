@@ -86,7 +86,8 @@ class MapStepsTest extends TestParts {
     private Step imports(Effect.ImportNodes step) throws IOException {
         NodeImport.Progress progress =
                 own.importNodes(step.sequenceNumber(), step.root(), step.isFirst(), step.arrived(), step.room());
-        return step(() -> transfer.onImported(new Event.NodesImported(step.fetch(), progress)));
+        step();
+        return new Step(bare.handle(new Event.NodesImported(step.fetch(), progress)));
     }
 
     /** Carries out the steps of the import and answers all requests. Returns the state that is installed. */

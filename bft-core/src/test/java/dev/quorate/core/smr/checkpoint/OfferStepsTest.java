@@ -10,6 +10,7 @@ import dev.quorate.core.message.FetchState;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StatePart;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
@@ -118,7 +119,7 @@ class OfferStepsTest extends TestParts {
     private long refuses(int peer) {
         checkpoint();
         long shown = newest;
-        transfer.onStable(new Stable(id(peer), parts.checkpoints.certificate()));
+        bare.handle(new Event.Received(sealed(new Stable(id(peer), parts.checkpoints.certificate()))));
         checkpoint();
         track(() -> transfer.onPart(sealed(new StatePart(id(peer), seq(target), MANIFEST, Bytes.EMPTY))));
         return shown;

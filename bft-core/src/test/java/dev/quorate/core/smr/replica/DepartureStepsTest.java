@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
+import dev.quorate.core.Protocol;
 import dev.quorate.core.Unsigned;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Checkpoint;
@@ -21,6 +23,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
@@ -166,16 +169,16 @@ class DepartureStepsTest extends TestParts {
     @Test
     void aRemovedReplicaTellsTheOthersForFiftyIntervals() {
         use(5, SMALL);
-        departure = new Departure(keys.config(), parts, next -> List.of());
         String without =
                 ClusterChange.of(keys.config()).removeReplica(SELF).next().toYaml();
-        departure.onHandover(handover(Bytes.wrap(without.getBytes(StandardCharsets.UTF_8))));
+        bare.handle(new Event.Received(handover(Bytes.wrap(without.getBytes(StandardCharsets.UTF_8)))));
+        Event tick = new Event.TimerFired(new TimerId(TimerId.Kind.STATUS, View.ZERO));
 
-        assertThat(step(() -> repeat(49, departure::onTick)).sent(Handover.class))
-                .hasSize(49);
-        assertThat(ends()).isEmpty();
-        departure.onTick();
-        assertThat(ends()).hasSize(1);
+        for (int interval = 1; interval <= 50; interval++) {
+            Step step = new Step(bare.handle(tick));
+            assertThat(step.sent(Handover.class)).hasSize(1);
+            assertThat(step.of(Effect.EndEpoch.class)).hasSize(interval == 50 ? 1 : 0);
+        }
     }
 
     @Test
@@ -188,15 +191,16 @@ class DepartureStepsTest extends TestParts {
     }
 
     @Test
-    void aChangeThatKeepsTheViewTimeoutKeepsItsDoublings() {
-        bare.inherit(new Carryover(new Carryover.Timing(2, 0, TENURE), new TreeMap<>()));
+    void aChangeThatKeepsTheViewTimeoutKeepsItsDoublingsAndTheTimeForUis() {
+        bare.inherit(new Carryover(new Carryover.Timing(2, 40, TENURE), new TreeMap<>()));
         String next = ClusterChange.of(keys.config())
                 .limit(Limit.CLIENT_TIMEOUT, 20_000)
                 .next()
                 .toYaml();
         departure.onHandover(handover(Bytes.wrap(next.getBytes(StandardCharsets.UTF_8))));
 
-        assertThat(ends().get(0).memory().carryover().timing()).isEqualTo(new Carryover.Timing(2, 0, Optional.empty()));
+        assertThat(ends().get(0).memory().carryover().timing())
+                .isEqualTo(new Carryover.Timing(2, 40, Optional.empty()));
     }
 
     @Test
@@ -219,5 +223,51 @@ class DepartureStepsTest extends TestParts {
         assertThat(leaving.notices(Notice.Rejoined.class)).hasSize(hasRejoined ? 1 : 0);
         assertThat(leaving.of(Effect.EndEpoch.class).get(0).memory().hasLostStore())
                 .isEqualTo(!hasRejoined);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void onlyARenewalCountsAsAnEpochWithALaggard(boolean isRenewal, int epochs) {
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL, true), new CommonParts());
+        departure = new Departure(keys.config(), parts, next -> List.of());
+        String changed = ClusterChange.of(keys.config())
+                .limit(Limit.CLIENT_TIMEOUT, 20_000)
+                .next()
+                .toYaml();
+        departure.onHandover(handover(isRenewal ? renewal : Bytes.wrap(changed.getBytes(StandardCharsets.UTF_8))));
+
+        assertThat(ends().get(0).memory().carryover().epochsWithLaggard()).isEqualTo(epochs);
+    }
+
+    @Test
+    void theNextEpochKnowsHowLongAClientsCallsTake() {
+        ClientId client = new ClientId(0);
+        parts.serviceTimes.add(client, 7_000, 7_000, 1);
+        Carryover.Usage usage = parts.serviceTimes.usage(client);
+        departure.onHandover(handover(renewal));
+        Event.Recovered memory = ends().get(0).memory();
+
+        use(keys.renewedAt(seq(4)), new CommonParts());
+        bare.handle(memory);
+
+        assertThat(parts.serviceTimes.usage(client)).isEqualTo(usage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 4", "true, 0"})
+    void aStoredStateTellsWhereTheEpochEndsBeforeItIsInstalledUnlessTheStoreIsLost(boolean hasLostStore, long end) {
+        schedule(Batches.of(sealed(new Rejoin(id(2), 1, 0, ROOT.toBytes(), Bytes.EMPTY))));
+        bare.complete(new Event.Executed(seq(1), List.of()));
+        executeUpTo(3);
+        schedule(Batches.nullBatch());
+        Bookkeeping kept = parts.execution
+                .complete(new Event.Executed(seq(4), List.of()), View.ZERO)
+                .orElseThrow();
+        StateImage stored = new StateImage.Builder(kept, Optional.empty()).build();
+
+        use(4, SMALL);
+        bare.handle(new Event.Recovered(new TreeMap<>(Map.of(seq(4), stored)), List.of(), hasLostStore, false));
+
+        assertThat(parts.epochEnd.at()).isEqualTo(seq(end));
     }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Safety code does not rely on what policy answers (docs/internals/architecture.md, "Safety and policy"). */
 class FaultyPolicyTest extends TestParts {
-    private static final CatchUp.Log EMPTY_LOG = new CatchUp.Log() {
+    static final CatchUp.Log EMPTY_LOG = new CatchUp.Log() {
         @Override
         public Optional<Digest> decided(SequenceNumber at) {
             return Optional.empty();

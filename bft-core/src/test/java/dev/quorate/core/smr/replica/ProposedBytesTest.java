@@ -168,4 +168,13 @@ class ProposedBytesTest {
         proposed.add(View.ZERO, first.plus(96), 1);
         assertThat(proposed.hasCapacity(View.ZERO, first)).isTrue();
     }
+
+    @Test
+    void whatAnEarlierPrimaryProposedDoesNotCountAgainstTheNext() {
+        ProposedBytes proposed = new ProposedBytes(LIMITS);
+        SequenceNumber later = new SequenceNumber(9);
+        proposed.add(View.ZERO, later, 256 << 10);
+        proposed.add(new View(1), new SequenceNumber(1), 1);
+        assertThat(proposed.hasCapacity(new View(1), later)).isTrue();
+    }
 }

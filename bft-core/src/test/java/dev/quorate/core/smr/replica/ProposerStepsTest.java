@@ -3,6 +3,7 @@ package dev.quorate.core.smr.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Unsigned;
@@ -10,17 +11,21 @@ import dev.quorate.core.View;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.FetchCommitted;
+import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.KnownClients;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -165,5 +170,64 @@ class ProposerStepsTest extends TestParts {
         assertThat(proposed).flatMap(Batch::requests).hasSize(2);
         repeat(20, interval);
         assertThat(proposed).flatMap(Batch::requests).hasSize(3);
+    }
+
+    @Test
+    void aMarkerTakesUpOnePlaceInThePipeline() {
+        lead(keys.with(Limit.PIPELINE_DEPTH, 2));
+        bytes.add(View.ZERO, seq(1), (int) SMALL.sectionBytes());
+        assertThat(requestsInEachProposal()).containsExactly(0, 1);
+
+        offer(1, 1, 0);
+        assertThat(requestsInEachProposal()).containsExactly(0, 1);
+    }
+
+    @Test
+    void theProposalsOfAnEarlierViewDoNotFillTheWindow() {
+        offer(1, 1, 100_000);
+        offer(2, 1, 100_000);
+        assertThat(requestsInEachProposal()).hasSize(2);
+        proposed.clear();
+
+        primary.pool.startOver();
+        proposer.continueAfter(seq(0));
+
+        assertThat(requestsInEachProposal()).isNotEmpty();
+    }
+
+    @Test
+    void onlyAFullBatchGoesBeyondTheDepthThatQueuesHaveReduced() {
+        for (long orderedAtMillis : List.of(1L, 100L)) {
+            primary.pacing.onProposed(seq(1), batch(1));
+            primary.readings.onClock(orderedAtMillis);
+            primary.pacing.onOrdered(seq(1));
+        }
+        assertThat(primary.pacing.depth()).isEqualTo(1);
+        assertThat(requestsInEachProposal()).containsExactly(1);
+
+        offer(1, 1, 0);
+        assertThat(requestsInEachProposal()).containsExactly(1);
+        offer(2, 1, primary.pacing.fullBytes());
+        assertThat(requestsInEachProposal()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aDistantEndOfTheEpochIsApproachedOnceInAStatusInterval() {
+        parts.synchronizer.enter(new View(1));
+        long next = keys.renewedAt(seq(40)).config().epoch().code();
+        Bookkeeping.End end =
+                new Bookkeeping.End(next, seq(40), Renewal.of(keys.config()).encode());
+        Bookkeeping.Head head = new Bookkeeping.Head(0, Optional.of(end), new TreeMap<>(), Bytes.EMPTY);
+        parts.execution.recall(
+                seq(0), new StateImage.Builder(Bookkeeping.of(head, parts.sessions), Optional.empty()).build());
+        proposer = new Proposer(parts, false, bytes, ordering);
+        assertThat(requestsInEachProposal()).hasSize(2);
+
+        executeUpTo(8);
+        stable(8);
+        assertThat(requestsInEachProposal()).hasSize(2);
+
+        parts.checkpointPolicy.onTick();
+        assertThat(requestsInEachProposal()).hasSize(4);
     }
 }

@@ -5,24 +5,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
+import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.Unsigned;
+import dev.quorate.core.View;
 import dev.quorate.core.map.MapRoot;
 import dev.quorate.core.map.SealedMap;
+import dev.quorate.core.message.AnswerPart;
 import dev.quorate.core.message.BackupPart;
 import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.ClientMessage;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.HeldAnswer;
+import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.ProofReply;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Stable;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StatePart;
+import dev.quorate.core.message.Statement;
+import dev.quorate.core.message.Watch;
+import dev.quorate.core.message.WatchReply;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.proof.Prover;
 import dev.quorate.core.smr.Effect;
@@ -30,16 +43,21 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.smr.TestParts;
+import dev.quorate.core.smr.TimerId;
 import dev.quorate.core.smr.execution.OrderedRequests;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.StateImage;
+import dev.quorate.core.wire.Sealer;
 import dev.quorate.crypto.Bytes;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A replica passes requests for key changes, backups and states to their sources, with the events that those wait for. */
@@ -84,7 +102,7 @@ class ServingStepsTest extends TestParts {
     }
 
     private void recallHandover() {
-        parts.queries.recall(new Event.Recovered(new TreeMap<>(), List.of(), false, true)
+        on(new Event.Recovered(new TreeMap<>(), List.of(), false, true)
                 .with(new TreeMap<>(Map.of(0L, List.of(CONTENT))), Optional.empty()));
     }
 
@@ -182,5 +200,77 @@ class ServingStepsTest extends TestParts {
 
         on(new Event.Scrubbed(false));
         assertThat(pass(10).of(Effect.Scrub.class)).hasSize(1);
+    }
+
+    /** Fetches the stable state, which has no map, from replica 2. */
+    private void repair(StateImage state) {
+        pass(1);
+        IntStream.rangeClosed(0, state.chunks().size())
+                .forEach(part -> on(new Event.Received(sealed(new StatePart(id(2), seq(4), part, state.part(part))))));
+        on(new Event.StateInstalled(seq(4), true));
+    }
+
+    @Test
+    void scrubbingGoesOnAfterTheDamageThatItFoundIsRepaired() {
+        parts.mapUpkeep.onInstalled(new Event.StateInstalled(seq(0), true));
+        assertThat(pass(10).of(Effect.Scrub.class)).hasSize(1);
+        stable(4, state("a").root(seq(4)));
+        on(new Event.StateDamaged("a test"));
+
+        repair(state("a"));
+
+        assertThat(pass(10).of(Effect.Scrub.class)).hasSize(1);
+    }
+
+    @Test
+    void anInstalledStateWakesTheWatches() {
+        ask(new Watch(CALL, Watch.Kind.HOLD, KeyRange.key(CONTENT), seq(0)));
+        on(new Event.ChangesRead(CALL.client(), List.of(new WatchReply.Report(seq(0), List.of(), seq(0), seq(0))), 0));
+        parts.stateTransfer.recover(new TreeMap<>(Map.of(seq(4), image)));
+
+        assertThat(on(new Event.StateInstalled(seq(4))).of(Effect.ReadChanges.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void anAnswerBeyondItsSessionsCreditIsHeldForTheClientsTimeout() {
+        ask(new Request(new RequestId(CALL.client(), 1, RequestId.QUESTION), new Credit(0).encode()));
+        Reply large = new Reply(SELF, View.ZERO, CALL, Result.ok(Bytes.wrap(new byte[10_000])));
+        Step sent = step(() -> parts.uploads.send(CALL, large));
+        HeldAnswer held = sent.of(Effect.SendToClient.class)
+                .get(0)
+                .sent()
+                .as(AnswerPart.class)
+                .message()
+                .answer();
+        FetchAnswer fetch = new FetchAnswer(held, 0, held.bytes(), 0);
+
+        assertThat(replies(ask(fetch)))
+                .containsExactly(new AnswerPart(SELF, held, 0, sealed(large).frame()));
+
+        pass(102);
+        assertThat(replies(ask(fetch))).containsExactly(AnswerPart.withdrawal(SELF, held));
+    }
+
+    @Test
+    void eachRoundSignsOneReceiptAndStartsAnotherRoundForTheNext() {
+        Sealer external = new Sealer(keys.config(), 1, new RecordingSigner(keys.replica(1)), Optional.empty());
+        bare = new BareReplica(keys.config(), SELF, external, new CommonParts(), view -> {});
+        parts = bare.parts();
+        for (int at = 1; at <= 2; at++) {
+            Origin origin = new Origin(seq(at), 0, Instant.EPOCH, 0, Optional.empty());
+            Statement statement = new Statement(origin, CALL.client(), Unsigned.ROOT, Result.ok(CONTENT));
+            schedule(batch(at));
+            on(new Event.Executed(seq(at), List.of(statement.toResult())));
+        }
+
+        Step first = on(new Event.Drained(0));
+        Step second = on(new Event.Drained(0));
+
+        assertThat(replies(first)).hasSize(1);
+        assertThat(first.of(Effect.StartTimer.class))
+                .containsExactly(new Effect.StartTimer(new TimerId(TimerId.Kind.RECEIPT, View.ZERO), Duration.ZERO));
+        assertThat(replies(second)).hasSize(1);
+        assertThat(second.of(Effect.StartTimer.class)).isEmpty();
     }
 }
