@@ -111,6 +111,17 @@ class ViewChangeStepsTest {
         assertThat(backup.status().stable()).isEqualTo(seq(4));
     }
 
+    /** Otherwise a crash between the two records would let the replica vote for any batch below the view's checkpoint. */
+    @Test
+    void theCheckpointOfANewViewIsStoredBeforeIt() {
+        ViewChange ahead =
+                new ViewChange(new ReplicaId(3), new View(1), stable(3, 4, ROOT).certificate(), List.of());
+        NewView begun = newView(List.of(viewChange(0, 1), viewChange(1, 1), ahead));
+        backup.after(wish(1, 1), wish(3, 1));
+
+        backup.on(begun).startsTimer().persists(stable(2, 4, ROOT)).persists(begun);
+    }
+
     // --- the next primary
 
     @Test
