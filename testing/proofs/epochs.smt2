@@ -98,6 +98,9 @@
 (define-fun isTooOld ((h Handover)) Bool (and resumes (<= (formed h) drawn)))
 (prove nothing-to-contradict (nonce rejoin handed-over one-handover) ((h Handover)) (not (isTooOld h)))
 
+; The claim.
+(bad (one-handover nothing-to-contradict) (exists ((g Handover) (h Handover)) (or (differ g h) (isTooOld h))))
+
 ; === The small world of the searches: replica 0 lies, and a quorum is three of four. The proof uses nothing from here on.
 (define-fun upTo ((x Int) (most Int)) Bool (and (<= 0 x) (<= x most)))
 (world ((Replica 4) (Quorum 4) (State 3) (Step 6) (Handover 2))
@@ -106,7 +109,6 @@
        (forall ((s Step)) (and (correct (by s)) (upTo (position s) 2))))
   (Step time by kind position state))
 
-(good (and resumes (exists ((s Step)) (= (kind s) FETCH))))
-(bad (exists ((g Handover) (h Handover)) (or (differ g h) (isTooOld h))))
+(good rejoin () (and resumes (exists ((s Step)) (= (kind s) FETCH))))
 (control ())
 (without (STOPS_AT_END CHECKS_FETCHED_STATES HANDOVER_NAMES_NEXT WAITS_FOR_OWN_NONCE) () true)

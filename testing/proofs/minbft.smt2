@@ -8,8 +8,8 @@
 (declare-fun shared (Quorum Quorum) Replica)
 
 ; The window is not empty.
-; Kept by: Limits#requireConsistent
-; Checked by: LimitsTest#theWindowIsAMultipleOfTheCheckpointInterval
+; Kept by: Limits#with
+; Checked by: LimitsTest#aLimitTakesTheValuesOfItsRangeAndNoOthers
 (fact window (> window 0))
 
 ; Any two quorums share a replica, perhaps a faulty one. The step "quorum-size" does the arithmetic.
@@ -41,7 +41,7 @@
 ; Assumed: nobody can find two batches with one digest.
 ; Kept by: MinBftRules#violation
 ; Checked by: sound-evidence, no-forgery, MinBftRulesTest#p11OnlyThePrimaryProposesAndOnlyBackupsCommit
-(fact A3 (forall ((m Msg)) (and (> (counter m) 0) (> (position m) 0) (>= (low m) 0) (>= (view m) (ite (isVote m) 0 1))
+(fact A3 (forall ((m Msg)) (and (> (counter m) 0) (>= (view m) (ite (isVote m) 0 1))
   (=> (not (= (kind m) VIEW-CHANGE)) (= (= (sender m) (primary (view m))) (not (= (kind m) COMMIT))))
   (=> (= (kind m) PREPARE) (= (prepare m) m))
   (=> (= (kind m) COMMIT) (and (= (kind (prepare m)) PREPARE) (= (view (prepare m)) (view m))
@@ -72,8 +72,8 @@
 
 ; The start is no later than that place. Its VIEW-CHANGE lies after the start or is known, and doubtful is at least its view.
 ; Assumed: at most f replicas are faulty, so one of f+1 signers is correct.
-; Kept by: StreamStarts#start, StreamStarts#with, minbft.Stream#moveStart
-; Checked by: starts, one-stream, StreamStartsTest#theViewBeforeTheStart
+; Kept by: StreamStarts#start, StreamStarts#with, minbft.Stream#moveStart, MessageValidator#requireQuotedUis
+; Checked by: starts, one-stream, StreamStartsTest#theViewBeforeTheStart, QuotedSignaturesTest#u2AViewChangeThatACheckpointNames
 ; Checked by: StreamStartsTest#aCertificateWithTheSameStartDoesNotHideTheViewChangeBeforeIt
 (fact starts (forall ((o Reader) (r Replica)) (and (>= (settled o) 0)
   (reaches o r (place o r) (told o r) (toldBy o r)) (shows (thereBy o r) r (there o r) (start o r)))))
@@ -95,7 +95,8 @@
   (forall ((x Msg)) (=> (leftFor o x m) (<= (view x) (view m))))
   (or (= (there o (sender m)) (view m)) (exists ((x Msg)) (and (leftFor o x m) (= (view x) (view m)))))))))
 
-; An Accept is a correct replica's ACCEPT. A BEGIN has one, and gives readers its beginning.
+; An Accept that is sent is a correct replica's ACCEPT. A BEGIN has one, and gives readers its beginning.
+(declare-fun sent (Accept) Bool) ; no sort is empty, but a history may have no ACCEPT
 (declare-fun reader (Accept) Reader)
 (declare-fun newView (Accept) Msg)
 (declare-fun allows (Accept Msg) Bool)
@@ -110,14 +111,14 @@
 
 ; Rule 2. A vote waits until a BEGIN tells its view's beginning.
 ; Assumed: at most f replicas are faulty, so one of f+1 ACCEPTs is correct, and nobody can forge it.
-; Kept by: Streams#lacksBeginning, MinBftRules#isValid
+; Kept by: Streams#lacksBeginning, MinBftRules#isValid, MinCodec#begin
 ; Checked by: one-beginning, StreamsStepsTest#aVoteWaitsForTheBeginningOfItsViewOnceItIsInReach
 (fact waiting (forall ((o Reader) (m Msg))
-  (=> (and (judged o m) (isIn o m) (> (view m) 0)) (= (view (newView (begin o (view m)))) (view m)))))
+  (=> (and (judged o m) (isIn o m) (> (view m) 0)) (let ((a (begin o (view m)))) (and (sent a) (= (view (newView a)) (view m)))))))
 
 ; A vote counts if it is of its sender's view, fits the beginning, and no earlier vote that counts blocks it.
-; The code differs in two ways that change nothing above settled. It also counts a reader's own settled votes. And it may take
-; the beginning's low from the NEW-VIEW that it has handled, which is the accepted one for the reasons of the step "first".
+; The code differs in two ways that change nothing above settled. It also counts a reader's own settled votes: see the step
+; "blocks-no-higher". And it may take the beginning's low from a NEW-VIEW that counts: see the step "one-new-view".
 ; Kept by: minbft.Sender#counts, Beginning#allows
 ; Checked by: one-vote, no-lower-counter, minbft.StreamTest#v5AVoteCountsOnlyForAProposalAfterTheNewViewThatItsViewAllows
 (fact counts (forall ((o Reader) (m Msg)) (= (counts o m)
@@ -133,16 +134,19 @@
 (fact own (forall ((o Reader) (x Msg) (n Msg))
   (not (and (isOwn o (sender n)) (= (kind x) (kind n) NEW-VIEW) (= (view x) (view n)) (before x n)))))
 
-; A reader accepts a NEW-VIEW that is sure to be the first, once the named replicas have left, if it remembers all votes above low.
+; A NEW-VIEW counts if it is sure to be the first.
+(define-fun opens ((o Reader) (n Msg)) Bool (and
+  (= (kind n) NEW-VIEW) (handled o n) (isIn o n) (< (there o (sender n)) (view n))
+  (=> IGNORES_DOUBTFUL_NEW_VIEWS (or (isOwn o (sender n)) (< (doubtful o (sender n)) (view n))))
+  (forall ((x Msg)) (not (and (= (kind x) NEW-VIEW) (= (view x) (view n)) (before x n) (handled o x) (isIn o x))))))
+
+; A reader accepts a NEW-VIEW that counts, once the named replicas have left, if it remembers all votes above low.
 ; Kept by: minbft.Sender#counts, minbft.Sender#isUseless, minbft.ViewChangeHandler#canJudge
 ; Checked by: one-beginning, minbft.StreamTest#v4AReplicaJoiningMidStreamIgnoresAPossibleSecondNewView
 ; Checked by: minbft.LeavingTest#u5ANewViewThatDependsOnForgottenVotesIsNotAccepted
-(fact accept (forall ((a Accept)) (let ((o (reader a)) (n (newView a))) (and
-  (= (kind n) NEW-VIEW) (handled o n) (isIn o n) (< (there o (sender n)) (view n))
-  (=> IGNORES_DOUBTFUL_NEW_VIEWS (or (isOwn o (sender n)) (< (doubtful o (sender n)) (view n))))
-  (forall ((x Msg)) (not (and (= (kind x) NEW-VIEW) (= (view x) (view n)) (before x n) (handled o x) (isIn o x))))
+(fact accept (forall ((a Accept)) (let ((o (reader a)) (n (newView a))) (=> (sent a) (and (opens o n)
   (=> ACCEPT_REMEMBERS_LOW (>= (low n) (settled o)))
-  (=> NAMED_HAVE_LEFT (forall ((r Replica)) (=> (member r (named n)) (hasLeft o r (view n)))))))))
+  (=> NAMED_HAVE_LEFT (forall ((r Replica)) (=> (member r (named n)) (hasLeft o r (view n))))))))))
 
 ; It finds the named replicas' votes that count, of earlier views and above low.
 (declare-fun found (Accept Msg) Bool)
@@ -210,20 +214,26 @@
   (forall ((x Msg)) (=> (and (= (kind x) VIEW-CHANGE) (before x m)) (<= (view x) (view m))))
   (or (= (view m) 0) (exists ((x Msg)) (and (= (kind x) VIEW-CHANGE) (before x m) (= (view x) (view m)))))))))
 
-; An accepted NEW-VIEW comes from the primary, after its VIEW-CHANGE.
-(prove announced (isIn accept A3) ((a Accept)) (let ((n (newView a)))
-  (and (= (kind n) NEW-VIEW) (= (sender n) (primary (view n)))
-       (exists ((x Msg)) (and (= (kind x) VIEW-CHANGE) (before x n) (= (view x) (view n)))))))
+; A vote blocks none at a higher position, so settled votes decide nothing.
+(prove blocks-no-higher (window) ((x Msg) (m Msg)) (=> (blocks x m) (>= (position x) (position m))))
 
-; All replicas accept the same NEW-VIEW.
-(prove first (announced places starts isIn own accept) ((a Accept) (b Accept))
-  (not (and (= (view (newView a)) (view (newView b))) (before (newView a) (newView b)))))
-(prove L7a (announced first A2) ((a Accept) (b Accept))
-  (=> (= (view (newView a)) (view (newView b))) (= (newView a) (newView b))))
+; A NEW-VIEW that counts comes from the primary, after its VIEW-CHANGE.
+(define-fun isAnnounced ((n Msg)) Bool (and (= (sender n) (primary (view n)))
+  (exists ((x Msg)) (and (= (kind x) VIEW-CHANGE) (before x n) (= (view x) (view n))))))
+(prove announced (isIn A3) ((o Reader) (n Msg)) (=> (opens o n) (isAnnounced n)))
+(prove accepted (announced accept) ((a Accept)) (=> (sent a) (isAnnounced (newView a))))
+
+; The same NEW-VIEW counts everywhere, so all replicas accept the same.
+(prove first (announced places starts isIn own) ((o Reader) (u Reader) (m Msg) (n Msg))
+  (not (and (opens o m) (opens u n) (= (view m) (view n)) (before m n))))
+(prove one-new-view (announced first A2) ((o Reader) (u Reader) (m Msg) (n Msg))
+  (=> (and (opens o m) (opens u n) (= (view m) (view n))) (= m n)))
+(define-fun ofOneView ((a Accept) (b Accept)) Bool (and (sent a) (sent b) (= (view (newView a)) (view (newView b)))))
+(prove L7a (one-new-view accept) ((a Accept) (b Accept)) (=> (ofOneView a b) (= (newView a) (newView b))))
 
 ; An accepting replica has judged every named vote that counts anywhere.
 (prove L7b (starts accept counts A2 A3 L2 L3) ((a Accept) (o Reader) (m Msg)) (let ((n (newView a)))
-  (=> (and (counts o m) (member (sender m) (named n)) (< (view m) (view n)) (> (position m) (low n))) (judged (reader a) m))))
+  (=> (and (sent a) (counts o m) (member (sender m) (named n)) (< (view m) (view n)) (> (position m) (low n))) (judged (reader a) m))))
 
 ; The counter of a PREPARE decides what a vote is for.
 (prove sameBatch (counts A2 A3) ((o Reader) (u Reader) (x Msg) (y Msg))
@@ -231,7 +241,7 @@
 
 ; If readers agree on the votes of earlier views, a view has one beginning.
 (prove L7c (L7a L7b sameBatch found best allows) ((a Accept) (b Accept) (m Msg))
-  (=> (and (= (view (newView a)) (view (newView b))) (allows a m)
+  (=> (and (ofOneView a b) (allows a m)
            (forall ((o Reader) (u Reader) (x Msg)) (=> (and (< (view x) (view (newView a))) (counts o x) (judged u x)) (counts u x))))
       (allows b m)))
 
@@ -240,7 +250,7 @@
   (=> (and (counts o m) (judged u m)) (counts u m)))
 
 (prove L7 (L7c L4) ((a Accept) (b Accept) (m Msg))
-  (=> (and (= (view (newView a)) (view (newView b))) (allows a m)) (allows b m)))
+  (=> (and (ofOneView a b) (allows a m)) (allows b m)))
 
 ; One PREPARE counts in each view and position. This needs no quorum, and no limit on COMMITs.
 (prove L5 (L2 L4 counts A2 A3) ((o Reader) (u Reader) (x Msg) (y Msg))
@@ -250,7 +260,7 @@
 (prove header (allows A3) ((a Accept) (c Msg)) (=> (and (isVote c) (allows a c)) (allows a (prepare c))))
 
 ; No vote counts for an earlier PREPARE than one that counts.
-(prove L6 (announced header L2 L3 L7a L7 counts waiting A3) ((o Reader) (u Reader) (p Msg) (c Msg))
+(prove L6 (accepted header L2 L3 L7a L7 counts waiting A3) ((o Reader) (u Reader) (p Msg) (c Msg))
   (=> (and (counts o p) (= (kind p) PREPARE) (counts u c) (= (view c) (view p)) (= (position c) (position p)))
       (>= (counter (prepare c)) (counter p))))
 
@@ -260,9 +270,9 @@
 (prove samePlace (counts A3) ((o Reader) (c Msg))
   (=> (counts o c) (and (= (view c) (view (prepare c))) (= (position c) (position (prepare c))))))
 (prove finds (L4 L7b found) ((o Reader) (c Msg) (a Accept)) (let ((n (newView a)))
-  (=> (and (counts o c) (member (sender c) (named n)) (< (view c) (view n)) (> (position c) (low n))) (found a c))))
+  (=> (and (sent a) (counts o c) (member (sender c) (named n)) (< (view c) (view n)) (> (position c) (low n))) (found a c))))
 (prove survives (named-voter samePlace finds) ((o Reader) (p Msg) (a Accept))
-  (=> (and (committed o p) (> (view (newView a)) (view p)) (> (position p) (low (newView a))))
+  (=> (and (sent a) (committed o p) (> (view (newView a)) (view p)) (> (position p) (low (newView a))))
       (exists ((c Msg)) (and (found a c) (= (prepare c) p) (= (view c) (view p)) (= (position c) (position p))))))
 
 ; In later views, only votes for the committed batch count, by induction on the view.
@@ -271,7 +281,8 @@
 (prove proposal (committed A3) ((o Reader) (p Msg))
   (=> (committed o p) (and (= (kind p) PREPARE) (counts o p) (= (prepare p) p) (>= (view p) 0))))
 (prove demanded (proposal survives sameBatch L6 found best allows) ((o Reader) (p Msg) (a Accept) (m Msg))
-  (=> (and (committed o p) (> (view (newView a)) (view p)) (keptBelow p (view (newView a))) (allows a m) (= (position m) (position p)))
+  (=> (and (sent a) (committed o p) (> (view (newView a)) (view p)) (keptBelow p (view (newView a)))
+           (allows a m) (= (position m) (position p)))
       (= (batch m) (batch p))))
 (induct L8 (proposal demanded counts waiting) ((o Reader) (p Msg) (u Reader) (m Msg)) ((view m))
   (=> (and (committed o p) (counts u m) (> (view m) (view p)) (= (position m) (position p))) (= (batch m) (batch p))))
@@ -279,6 +290,9 @@
 ; The claim.
 (prove agreement (committed L5 L8 A3) ((o Reader) (p Msg) (u Reader) (q Msg))
   (=> (and (committed o p) (committed u q) (= (position p) (position q))) (= (batch p) (batch q))))
+(define-fun twice ((same Bool)) Bool (exists ((o Reader) (p Msg) (u Reader) (q Msg))
+  (and (committed o p) (committed u q) (distinct p q) (= (position p) (position q)) (= same (= (batch p) (batch q))))))
+(bad (agreement) (twice false))
 
 ; === The small world of the searches. The proof uses nothing from here on.
 ; There are three replicas, three views and one position. Only a liar's stream is free.
@@ -287,8 +301,6 @@
   (forall ((x Msg)) (=> (before x m) (ite (= (kind m) VIEW-CHANGE) (< (view x) (view m))
     (or (< (view x) (view m))
         (and (= (view x) (view m)) (or (= (kind x) VIEW-CHANGE) (and (= (kind x) NEW-VIEW) (= (kind m) PREPARE))))))))))
-(define-fun twice ((same Bool)) Bool (exists ((o Reader) (p Msg) (u Reader) (q Msg))
-  (and (committed o p) (committed u q) (distinct p q) (= (position p) (position q)) (= same (= (batch p) (batch q))))))
 (define-fun oneLiar () Bool (forall ((r Replica) (s Replica)) (=> (and (lies r) (lies s)) (= r s))))
 (world ((Replica 3) (Quorum 3) (Msg 8) (Batch 3) (Reader 2) (Accept 2))
   (and (= window 4) (forall ((r Replica)) (= (primary r) r)) (forall ((r Replica) (q Quorum)) (= (member r q) (distinct r q)))
@@ -297,9 +309,17 @@
        (forall ((m Msg)) (and (<= (view m) 2) (= (position m) 1) (= (low m) 0) (or (lies (sender m)) (behaves m)))))
   (Msg counter sender kind view batch))
 
-; Two PREPAREs are committed at one position: with the same batch, or with different ones.
-(good (and oneLiar (twice true)))
-(bad (twice false))
+; A later view commits the same batch again.
+(good view-change () (and oneLiar (twice true)))
+
+; No view changes. The primary proposes two batches at one position, and one is committed.
+(good equivocation ((Msg 3)) (and oneLiar (forall ((m Msg)) (= (view m) 0))
+  (exists ((o Reader) (p Msg) (q Msg)) (and (committed o p) (= (kind q) PREPARE) (distinct (batch p) (batch q))))))
+
+; A reader joins the primary's stream after its NEW-VIEW, and commits in that view.
+(good late-reader ((Msg 6)) (and oneLiar (exists ((o Reader) (p Msg))
+  (and (committed o p) (> (view p) 0) (not (handled o (newView (begin o (view p)))))))))
+
 (control ((Msg 5)))
 
 (without (PREPARES_RISE NAMED_HAVE_LEFT ACCEPT_REMEMBERS_LOW START_KEEPS_OPEN_VOTES) ((Msg 7)) oneLiar)

@@ -110,7 +110,7 @@
 
 ; A replica that has lost its store takes no more steps in this epoch. It still stores checkpoints and follows views, but sends
 ; nothing that rests on them. epochs.smt2 shows when it may vote again.
-; Kept by: Mode#permits, pbft.NormalCase#mayVote
+; Kept by: Mode#permits, pbft.NormalCase#mayVote, Proposer#mayPropose, Synchronizer#leaveFor, pbft.ViewChangeHandler#beginIfPossible
 ; Checked by: silent-until-rejoined, RejoinStepsTest#c6ItFollowsSilently
 (fact silent (forall ((s Step)) (=> REJOINER_IS_SILENT (intact (run s)))))
 
@@ -152,7 +152,7 @@
 
 ; The STABLE for h is in the log before all records that depend on it.
 ; Kept by: BaseReplica#keepProof, Effects#persistFirst
-; Checked by: durable-first, EffectsTest#aRecordThatComesFirstStandsBeforeAllRecordsButOvertakesNothingElse
+; Checked by: durable-first, pbft.ViewChangeStepsTest#theCheckpointOfANewViewIsStoredBeforeIt
 (fact proof-first (forall ((s Step)) (=> (> (low s) 0) (exists ((x Step)) (and (= (kind x) STABLE) (= (position x) (low s))
   (or (knows s x) (and (not STABLE_GOES_FIRST) (= (run x) (run s)))))))))
 
@@ -364,6 +364,7 @@
 
 ; The claim.
 (prove agreement (certified stays) ((c Proposal) (d Proposal)) (not (and (committed c) (committed d) (rivals c d))))
+(bad (agreement) (exists ((c Proposal) (d Proposal)) (and (committed c) (committed d) (rivals c d))))
 
 ; === The small world of the searches. The proof uses nothing from here on.
 ; Replica 0 lies, and a quorum is three of four, or both of two. Every message is sent, and only after those that it quotes.
@@ -389,10 +390,14 @@
   (Step time replica start kind view position batch record))
 
 ; A replica loses a vote that it has sent, and commits without voting again. The next view commits that batch, too.
-(good (exists ((c Proposal) (d Proposal)) (and (committed c) (committed d) (< (viewOf c) (viewOf d)) (= (positionOf c) (positionOf d))
+(good lost-vote () (exists ((c Proposal) (d Proposal)) (and (committed c) (committed d) (< (viewOf c) (viewOf d)) (= (positionOf c) (positionOf d))
   (exists ((x Step) (s Step)) (and (= (kind x) VOTE) (isFor x c) (not (kept x)) (earlier (run x) (run s)) (commits s c))))))
 
-(bad (exists ((c Proposal) (d Proposal)) (and (committed c) (committed d) (rivals c d))))
+; A replica discards a certificate, restarts, and commits above its checkpoint. Then it loses its store.
+(good checkpoint ((Replica 2) (Quorum 1) (Run 3) (Step 6)) (exists ((c Proposal) (x Step) (s Step) (k Run))
+  (and (committed c) (commits s c) (> (low s) 0) (= (kind x) COMMIT) (earlier (run x) (run s)) (not (finds (run s) x))
+       (earlier (run s) k) (not (intact k)))))
+
 (control ((Replica 2) (Quorum 1) (Run 3) (Step 7)))
 
 ; Most forks need only the liar and one correct replica, which are the only quorum.

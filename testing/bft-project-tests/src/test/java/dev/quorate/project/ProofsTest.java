@@ -47,7 +47,8 @@ final class ProofsTest {
     @MethodSource("models")
     @Timeout(value = 1, unit = TimeUnit.HOURS) // The checker limits Z3's work, so a slow machine only needs longer.
     void everyStepHoldsAndTheClaimNeedsEveryRule(Path model) throws Exception {
-        assertThat(check(0, model.toString())).contains("a good history exists", "a bad history exists");
+        assertThat(check(0, model.toString()))
+                .contains("step no-bad-history holds", "the good history", "a bad history exists");
     }
 
     /** Each case replaces a part of the model of epochs. */
@@ -66,13 +67,16 @@ final class ProofsTest {
                         "(quorums fetch) ((s Typo))",
                         1,
                         "step fetched holds (Z3 answers (error"),
-                arguments(nonce, "(fact absurd false) " + nonce, 1, "FAILED  edited: a good history"),
+                arguments(nonce, "(fact absurd false) " + nonce, 1, "FAILED  edited: the good history"),
                 arguments(
                         nonce,
                         "(fact idle (forall ((s Step)) (= (position s) 0))) " + nonce,
                         1,
                         "FAILED  edited: without STOPS_AT_END"),
                 arguments("(or (differ g h) (isTooOld h))", "true", 1, "FAILED  edited: with all rules"),
+                arguments("(not (isTooOld h)))", "true)", 1, "FAILED  edited: step no-bad-history"),
+                arguments(
+                        nonce, "(induct absurd () ((x Real)) (x) (<= x 0)) " + nonce, 1, "FAILED  edited: step absurd"),
                 arguments("fetched (quorums fetch)", "fetched (fetched)", 2, "neither a fact nor an earlier step"),
                 arguments(nonce, "(assert false) " + nonce, 2, "unknown command"),
                 arguments("(without (STOPS_AT_END", "(without (", 2, "STOPS_AT_END must stand in exactly one"));
