@@ -17,6 +17,7 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,15 @@ class LocalReadsTest {
 
         replica.commits(1, batch(replica.request(0, 1, 1, "put"))).whatever();
         replica.on(read(1, 1)).reads(id(1), "get").nothingElse();
+    }
+
+    @Test
+    void aWatchGoesToTheServiceOnceThatHasTheClientsWrite() {
+        replica.commits(1, batch(replica.request(0, 1, 1, "put"))).whatever();
+
+        replica.on(new Watch(id(1), Watch.Kind.POSITION, KeyRange.withPrefix(bytes("")), seq(1)));
+
+        assertThat(replica.effects()).singleElement().isInstanceOf(Effect.ReadChanges.class);
     }
 
     @Test

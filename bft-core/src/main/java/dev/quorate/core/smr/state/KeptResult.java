@@ -62,10 +62,6 @@ final class KeptResult {
         return request;
     }
 
-    int length() {
-        return length;
-    }
-
     long order() {
         return order;
     }

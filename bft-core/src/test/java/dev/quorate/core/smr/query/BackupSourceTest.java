@@ -30,6 +30,7 @@ import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Window;
 import dev.quorate.core.smr.checkpoint.Checkpoints;
+import dev.quorate.core.smr.checkpoint.StateSource;
 import dev.quorate.core.smr.execution.EpochEnd;
 import dev.quorate.core.smr.execution.OrderedRequests;
 import dev.quorate.core.smr.state.Bookkeeping;
@@ -243,6 +244,23 @@ class BackupSourceTest {
         assertThat(head(FIRST, 128).content()).isEqualTo(Bytes.EMPTY);
         tick(1);
         assertThat(chunk().length()).isEqualTo(StateImage.CHUNK_BYTES);
+    }
+
+    @Test
+    void nodesCountAgainstTheSameBudgetAsChunks() {
+        order(FIRST, 70);
+        reach(128);
+        for (int i = 1; i < BackupSource.BYTES_IN_AN_INTERVAL / StateImage.CHUNK_BYTES; i++) {
+            chunk();
+        }
+        FetchBackup fetch = new FetchBackup(FIRST, Kind.STATE, seq(128), 0, NODES);
+        for (long left = StateImage.CHUNK_BYTES; left > 0; left -= StateSource.cost(NODES)) {
+            assertThat(send(FIRST, Kind.STATE, 128, 0, NODES)).containsExactly(new Effect.ReadNodes(fetch));
+            source.onRead(fetch, text("node"));
+            effects.take();
+        }
+
+        assertThat(chunk()).isEqualTo(Bytes.EMPTY);
     }
 
     @Test

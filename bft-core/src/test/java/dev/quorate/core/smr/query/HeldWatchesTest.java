@@ -79,6 +79,28 @@ class HeldWatchesTest extends TestParts {
     }
 
     @Test
+    void aBatchThatTheLastReportCoversDoesNotWakeAWatch() {
+        hold(1);
+        watches.onRead(
+                new Event.ChangesRead(CLIENT, List.of(new WatchReply.Report(seq(0), List.of(), seq(2), seq(0))), 0));
+
+        assertThat(readIn(step(() -> watches.onExecuted(seq(1), ChangedKeys.UNKNOWN))))
+                .isEmpty();
+        assertThat(readIn(step(() -> watches.onExecuted(seq(3), ChangedKeys.UNKNOWN))))
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aCancelledWatchFreesItsPlace() {
+        repeat(HeldWatches.MAX_HELD / 2, () -> {
+            hold(1);
+            ask(1, Watch.Kind.CANCEL);
+        });
+
+        assertThat(hold(2).rejections()).isEmpty();
+    }
+
+    @Test
     void aRenewalGetsAnAnswerOfItsOwn() {
         hold(1);
         hold(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.RecordingSigner;
@@ -22,6 +23,7 @@ import dev.quorate.core.message.FetchAnswer;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.FetchProof;
 import dev.quorate.core.message.FetchState;
+import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.HeldAnswer;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.ProofReply;
@@ -140,6 +142,27 @@ class ServingStepsTest extends TestParts {
 
         pass(1);
         assertThat(replies(askForProof(question))).containsExactly(offer);
+    }
+
+    @Test
+    void aKeyChangeInTheStoreIsOfferedAfterARestart() {
+        ClusterConfig next = ClusterChange.of(keys.config())
+                .replicaKey(id(3), ConfigAndKeys.pbft(5).config().replica(id(4)).key())
+                .next();
+        StableCertificate end = Unsigned.certificate(3, id -> new Checkpoint(id(id), seq(4), Unsigned.ROOT));
+        Bytes handover =
+                sealed(new Handover(id(0), end, Prover.text(next.toYaml()))).frame();
+        on(new Event.Recovered(new TreeMap<>(), List.of(), false, true)
+                .with(
+                        new TreeMap<>(Map.of(0L, List.of(handover))),
+                        Optional.of(Prover.text(keys.config().toYaml()))));
+
+        ProofReply reply = (ProofReply)
+                replies(ask(FetchProof.ofKeyChanges(CALL.client(), 1))).get(0);
+
+        assertThat(KeyChange.inOffer(reply.result().value()))
+                .extracting(KeyChange::epoch)
+                .containsExactly(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.quorate.core.smr.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
@@ -30,6 +31,26 @@ class BookkeepingTest {
         assertEncoding(
                 new Bookkeeping.Head(5, Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
                 "0000000000000005" + "00000000");
+    }
+
+    @Test
+    void aTimeOfZeroIsNoFlag() {
+        assertEncoding(
+                new Bookkeeping.Head(0, Optional.empty(), new TreeMap<>(), Bytes.EMPTY),
+                "0000000000000000" + "00000000");
+    }
+
+    @Test
+    void theRetentionHasTheLastSweepAndTheNames() {
+        Retention retention = new Retention(
+                new SequenceNumber(9), 3, new TreeMap<>(Map.of(new ClientId(2), "a", new ClientId(7), "bc")));
+
+        assertEncoding(
+                new Bookkeeping.Head(5, Optional.empty(), new TreeMap<>(), Bytes.EMPTY, retention),
+                ("0000000000000005" + "00000000")
+                        + ("ffffffff" + "0000000000000009" + "0000000000000003" + "00000002")
+                        + ("00000002" + "00000001" + "61")
+                        + ("00000007" + "00000002" + "6263"));
     }
 
     @Test

@@ -9,6 +9,10 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -80,6 +84,28 @@ class KeptResultsTest {
         assertThat(results.freeze())
                 .singleElement()
                 .satisfies(client -> assertThat(client.results()).hasSize(1));
+    }
+
+    @Test
+    void aSessionIsForgottenWithItsLastResult() {
+        results.add(id(0, 1, 1), of(40_000), 0);
+        results.add(id(0, 2, 1), of(40_000), 0);
+
+        assertThat(results.hasSession(new ClientId(0), 1)).isFalse();
+        assertThat(results.hasSession(new ClientId(0), 2)).isTrue();
+    }
+
+    @Test
+    void resultsFromBeforeARestoreDoNotDecideWhichOneIsDropped() throws IOException {
+        results.add(id(0, 1, 1), of(60_000), 0);
+        DataInputStream noClients = new DataInputStream(new ByteArrayInputStream(new byte[Integer.BYTES]));
+        results.decode(noClients, InputStream.nullInputStream());
+
+        results.add(id(0, 1, 1), of(10), 0);
+        results.add(id(1, 1, 1), of(40_000), 0);
+        results.add(id(2, 1, 1), of(30_000), 0);
+
+        assertThat(results.freeze()).extracting(client -> client.id().value()).containsExactly(0, 2);
     }
 
     @Test

@@ -2,10 +2,15 @@ package dev.quorate.core.smr.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.map.MapRoot;
+import dev.quorate.core.map.SealedMap;
+import dev.quorate.core.proof.Prover;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ManifestTest {
@@ -50,6 +55,25 @@ class ManifestTest {
                 .contains(one);
         assertThat(Manifest.chunkDigests(Manifest.of(StateImage.CHUNK_BYTES + 1L, one)))
                 .isEmpty();
+    }
+
+    @Test
+    void aMapIsSeparatedFromWhateverFollowsIt() {
+        Optional<MapRoot> map = Optional.of(new SealedMap(Prover.numbered(3)).root());
+
+        for (Bytes rest : List.of(manifestOf(3), Bytes.EMPTY)) {
+            assertThat(Manifest.mapOf(Manifest.withMap(map, rest))).isEqualTo(map);
+            assertThat(Manifest.withoutMap(Manifest.withMap(map, rest))).isEqualTo(rest);
+            assertThat(Manifest.mapOf(rest)).isEmpty();
+        }
+    }
+
+    @Test
+    void aFetchExpectsChunksOfTheMeanLengthAndFullPages() {
+        List<Digest> three = Collections.nCopies(3, Digest.sha256(Bytes.EMPTY));
+
+        assertThat(Manifest.meanPartBytes(Manifest.of(3_000, three))).isEqualTo(1_000);
+        assertThat(Manifest.meanPartBytes(Manifest.of(-3, three))).isEqualTo(StateImage.CHUNK_BYTES);
     }
 
     @Test

@@ -114,6 +114,23 @@ class StateImageTest {
     }
 
     @Test
+    void partsBeyondTheLimitShareAChunk() throws IOException {
+        SnapshotPart part = SnapshotPart.of(new byte[] {1});
+        StateImage.Builder builder = new StateImage.Builder(Bookkeeping.of(BOOKKEEPING), Optional.empty());
+        // The first chunk is the bookkeeping's.
+        for (int chunks = 1; chunks < StateImage.MAX_APART; chunks++) {
+            builder.writer().writePart(part);
+        }
+        builder.writer().writePart(SnapshotPart.of(new byte[] {2}));
+        builder.writer().writePart(SnapshotPart.of(new byte[] {3}));
+
+        List<Bytes> chunks = builder.build().chunks();
+
+        assertThat(chunks.subList(StateImage.MAX_APART - 1, chunks.size()))
+                .containsExactly(Bytes.fromHex("01"), Bytes.fromHex("0203"));
+    }
+
+    @Test
     void aPartThatARestoredServiceMakesAnewSharesTheMemoryOfItsState() throws IOException {
         StateImage before =
                 image(new byte[0], SnapshotPart.of(random(100, 5)), new byte[9], SnapshotPart.of(new byte[0]));
