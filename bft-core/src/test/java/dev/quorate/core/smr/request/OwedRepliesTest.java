@@ -2,7 +2,6 @@ package dev.quorate.core.smr.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.*;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Limit;
@@ -11,24 +10,24 @@ import dev.quorate.core.RecordingSigner;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
-import dev.quorate.core.message.*;
+import dev.quorate.core.message.Answer;
+import dev.quorate.core.message.AnswerPart;
+import dev.quorate.core.message.Credit;
+import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Statement;
-import dev.quorate.core.smr.*;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.state.Completions;
 import dev.quorate.core.smr.state.SessionTable;
 import dev.quorate.core.wire.Sealer;
-import dev.quorate.crypto.*;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.time.Instant;
-import java.util.*;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -39,6 +38,7 @@ class OwedRepliesTest {
     private static final ReplicaId SELF = new ReplicaId(1);
     private final Effects effects = new Effects();
     private SessionTable sessions;
+    private Uploads uploads;
     private Replies replies;
 
     private void start(ConfigAndKeys keys, boolean isExternal) {
@@ -47,13 +47,8 @@ class OwedRepliesTest {
                 ? new Sealer(keys.config(), 1, new RecordingSigner(keys.replica(1)), Optional.empty())
                 : keys.replicaSealer(1);
         sessions = new SessionTable(limits);
-        replies = new Replies(
-                SELF,
-                keys.config(),
-                sealer,
-                sessions,
-                new Uploads(SELF, limits, sealer, effects),
-                new Readings(limits));
+        uploads = new Uploads(SELF, limits, sealer, effects);
+        replies = new Replies(SELF, keys.config(), sealer, sessions, uploads, new Readings(limits));
     }
 
     private static RequestId id(long session, int number) {
@@ -110,5 +105,21 @@ class OwedRepliesTest {
             effects.take();
         }
         assertThat(answers).isPositive();
+    }
+
+    @Test
+    void aResultBeyondTheCreditIsOfferedAndFollowedByItsDigest() {
+        start(ConfigAndKeys.pbft(4), false);
+        Result large = Result.ok(Bytes.wrap(new byte[4 << 10]));
+        uploads.onCredit(id(7, 1), new Credit(0));
+
+        replies.again(id(7, 1), large, View.ZERO, false);
+
+        assertThat(effects.take())
+                .<Message>extracting(
+                        effect -> ((Effect.SendToClient) effect).sent().message())
+                .satisfiesExactly(
+                        first -> assertThat(((AnswerPart) first).isOffer()).isTrue(),
+                        second -> assertThat(((Reply) second).answer()).isEqualTo(Answer.byDigest(large)));
     }
 }

@@ -120,4 +120,29 @@ class ReceiptSignaturesTest {
         replies.again(oldest, ofOldest, View.ZERO, false);
         assertThat(signAll()).as("a remembered signature would be sent at once").isEmpty();
     }
+
+    @Test
+    void aRememberedSignatureNeedsNoTurn() {
+        RequestId request = execute(0, 1);
+        signAll();
+
+        replies.again(request, sessions.answer(request).orElseThrow(), View.ZERO, false);
+
+        assertThat(effects.take()).hasSize(1);
+    }
+
+    @Test
+    void onlyAsManyReceiptsWaitAsAClientHasKeptResults() {
+        ReceiptSignatures signatures =
+                new ReceiptSignatures(sealer, keys.config().limits());
+        for (int number = 1; number <= 6; number++) {
+            signatures.signOrOwe(
+                    new ReceiptSignatures.Owed(new RequestId(new ClientId(0), 7, number), true), Digest.sha256());
+        }
+
+        assertThat(IntStream.range(0, 4)
+                        .mapToObj(turn -> signatures.next().request().number()))
+                .containsExactly(3L, 4L, 5L, 6L);
+        assertThat(signatures.owesAny()).isFalse();
+    }
 }

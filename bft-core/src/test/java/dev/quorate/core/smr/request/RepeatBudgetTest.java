@@ -128,4 +128,17 @@ class RepeatBudgetTest extends TestParts {
                 .isEqualTo(Answer.whole(LARGE).digest())
                 .isSameAs(parts.sessions.withDigest(request, LARGE).digest());
     }
+
+    @Test
+    void aRepeatIsNotLookedUpAgainUntilTheNextInterval() {
+        Result large = Result.ok(Bytes.wrap(new byte[2 << 10]));
+        RequestId own = execute(0, 1, large);
+        RequestId forwarded = execute(0, 2, large);
+        step(() -> parts.replies.again(own, large, View.ZERO, /* isForwarded= */ false));
+        step(() -> parts.replies.again(forwarded, large, View.ZERO, /* isForwarded= */ true));
+        assertThat(List.of(own, forwarded)).allMatch(request -> parts.replies.hasAnsweredAgain(request, true));
+
+        parts.replies.onTick();
+        assertThat(List.of(own, forwarded)).noneMatch(request -> parts.replies.hasAnsweredAgain(request, true));
+    }
 }

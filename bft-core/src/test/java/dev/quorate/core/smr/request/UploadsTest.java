@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -17,6 +18,7 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.wire.Sealer;
@@ -121,7 +123,8 @@ class UploadsTest {
         uploads.carryover().forEach(next::inherit);
 
         assertThat(next.carryover()).isEqualTo(uploads.carryover());
-        assertThat(next.send(reply.request(), reply)).isFalse();
+        next.send(reply.request(), reply);
+        assertThat(sent()).extracting(Message::type).containsExactly(MessageType.REPLY, MessageType.ANSWER_PART);
     }
 
     @Test
@@ -166,16 +169,21 @@ class UploadsTest {
     @Test
     void whenMemoryIsFullTheClientThatHasMostLosesItsNewest() {
         List<HeldAnswer> hoard = IntStream.range(0, Uploads.HELD_BYTES / MB)
-                .mapToObj(i -> offer(0, MB))
+                .mapToObj(i -> offer(1, MB))
                 .toList();
-        answer(0, MB);
+        answer(1, MB);
         assertThat(sent()).isEmpty();
 
-        grant(1, 0);
-        answer(1, MB);
+        grant(0, 0);
+        answer(0, MB);
         List<AnswerPart> parts = parts();
         assertThat(parts.get(0)).isEqualTo(AnswerPart.withdrawal(SELF, hoard.get(hoard.size() - 1)));
         assertThat(isServed(parts.get(1).answer())).isTrue();
+
+        IntStream.range(1, hoard.size() / 2).forEach(i -> answer(0, MB));
+        assertThat(parts()).filteredOn(AnswerPart::isOffer).hasSize(hoard.size() / 2 - 1);
+        answer(0, MB);
+        assertThat(sent()).as("the clients would only swap their shares").isEmpty();
     }
 
     @Test
@@ -236,10 +244,15 @@ class UploadsTest {
     @Test
     void answersThatADeadSessionLeftMakeWayForItsSuccessor() {
         IntStream.range(0, Uploads.HELD_BYTES / MB).forEach(i -> offer(0, MB));
-        clientsServedIn(90);
+        clientsServedIn(20);
         RequestId call = new RequestId(new ClientId(0), 8, 1);
         uploads.onCredit(call, Credit.FIRST);
-        uploads.send(call, new Reply(SELF, View.ZERO, call, Result.ok(Bytes.wrap(new byte[MB]))));
+        Reply reply = new Reply(SELF, View.ZERO, call, Result.ok(Bytes.wrap(new byte[MB])));
+        uploads.send(call, reply);
+        assertThat(sent()).as("the other session may be alive for four retries").isEmpty();
+
+        uploads.onTick();
+        uploads.send(call, reply);
         assertThat(parts()).anyMatch(AnswerPart::isOffer);
     }
 
@@ -278,5 +291,34 @@ class UploadsTest {
         clientsServedIn(1);
         IntStream.range(1, 6).forEach(client -> awaitSlot(client, 10_000));
         assertThat(clientsServedIn(2)).containsExactly(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void theLargestResultIsHeldEvenIfItExceedsTheUsualBound() {
+        int bytes = Uploads.HELD_BYTES + 1;
+        Uploads roomy = new Uploads(
+                SELF,
+                Limits.defaults().with(Limit.MAX_RESULT_BYTES, bytes).with(Limit.KEPT_RESULT_BYTES, 2 * bytes),
+                SEALER,
+                effects);
+        RequestId call = new RequestId(new ClientId(0), 7, 1);
+        roomy.onCredit(call, Credit.FIRST);
+
+        roomy.send(call, new Reply(SELF, View.ZERO, call, Result.ok(Bytes.wrap(new byte[bytes]))));
+
+        assertThat(parts()).singleElement().matches(AnswerPart::isOffer);
+    }
+
+    @Test
+    void aClientHasCreditsOnlyForItsLatestSessions() {
+        int kept = 2 * Limits.defaults().get(Limit.SESSIONS_PER_CLIENT);
+        IntStream.rangeClosed(1, kept + 1)
+                .forEach(session ->
+                        uploads.onCredit(new RequestId(new ClientId(0), session, RequestId.QUESTION), Credit.FIRST));
+
+        assertThat(uploads.carryover())
+                .extracting(Carryover.Credit::session)
+                .hasSize(kept)
+                .doesNotContain(1L);
     }
 }
