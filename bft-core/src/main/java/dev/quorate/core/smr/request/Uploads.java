@@ -122,9 +122,9 @@ public final class Uploads {
         session.lastResult = carried.lastResult().orElse(null);
     }
 
-    /** Sends or offers the answer to a call. Returns whether it was sent whole. */
-    public boolean send(RequestId call, ReplicaMessage message) {
-        return sendOrOffer(call, sealer.seal(message));
+    /** Sends or offers the answer to a call. */
+    public void send(RequestId call, ReplicaMessage message) {
+        sendOrOffer(call, sealer.seal(message));
     }
 
     /**
@@ -141,12 +141,10 @@ public final class Uploads {
         }
     }
 
-    private boolean sendOrOffer(RequestId call, Verified<ReplicaMessage> answer) {
-        boolean isWhole = trySendWhole(call, answer);
-        if (!isWhole) {
+    private void sendOrOffer(RequestId call, Verified<ReplicaMessage> answer) {
+        if (!trySendWhole(call, answer)) {
             offer(call, answer, Digest.sha256(answer.frame()));
         }
-        return isWhole;
     }
 
     private boolean trySendWhole(RequestId call, Verified<ReplicaMessage> answer) {

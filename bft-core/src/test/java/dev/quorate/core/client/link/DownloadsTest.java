@@ -21,6 +21,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
 import dev.quorate.core.message.WatchReply;
+import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.core.smr.request.Uploads;
@@ -375,16 +376,18 @@ class DownloadsTest {
     void watchReportsStopQueueingOnASlowLink() {
         client = ClientSteps.withManyOutstanding();
         Sealer sealer = client.cluster().replicaSealer(1);
+        Effects effects = new Effects();
         Uploads uploads =
-                new Uploads(new ReplicaId(1), client.cluster().config().limits(), sealer, new Effects());
+                new Uploads(new ReplicaId(1), client.cluster().config().limits(), sealer, effects);
         uploads.onCredit(FIRST, Credit.FIRST);
         Deque<WatchReply> link = new ArrayDeque<>();
 
         for (int second = 0; second < 40; second++) {
             for (int i = 1; i <= 3; i++) {
                 WatchReply reply = largeReportForNewWatch(3 * second + i);
-                if (uploads.send(reply.watch(), reply)) {
-                    link.add(reply);
+                uploads.send(reply.watch(), reply);
+                if (((Effect.SendToClient) effects.take().get(0)).sent().message() instanceof WatchReply whole) {
+                    link.add(whole);
                 }
             }
             for (int i = 0; i < 2 && !link.isEmpty(); i++) {
