@@ -29,7 +29,7 @@ class CiScriptsTest {
     void createRepository() throws Exception {
         Programs.assumeInstalled("git");
         for (String file : List.of(
-                "pom.xml", "README.md", ".gitignore", ".ci/run", ".ci/changed", ".ci/evidence", ".ci/inputs.sh")) {
+                "pom.xml", "README.md", ".gitignore", ".ci/run", ".ci/changed", ".ci/nightly", ".ci/inputs.sh")) {
             copy(file);
         }
         for (Path module : Sources.modules().values()) {
@@ -76,7 +76,7 @@ class CiScriptsTest {
 
     @Test
     void evidenceKeepsTheResultsWhoseInputsAreUnchanged() throws Exception {
-        String command = ".ci/evidence bft-crypto bft-operator gate";
+        String command = ".ci/nightly bft-crypto bft-operator gate";
         assertThat(run(0, command)).doesNotContain("passed on");
         write("docs/build/journal.md", "changed");
         commit();
@@ -92,10 +92,10 @@ class CiScriptsTest {
     @Test
     void evidenceTestsTheCommitAndNotTheWorkingDirectory() throws Exception {
         write("bft-core/broken", "");
-        assertThat(run(0, ".ci/evidence bft-core")).contains("without your uncommitted changes");
+        assertThat(run(0, ".ci/nightly bft-core")).contains("without your uncommitted changes");
         commit();
-        assertThat(run(1, "rm bft-core/broken && .ci/evidence bft-core gate")).endsWith(": bft-core gate\n");
-        assertThat(run(1, ".ci/evidence bft-core gate")).endsWith(": bft-core gate\n");
+        assertThat(run(1, "rm bft-core/broken && .ci/nightly bft-core gate")).endsWith(": bft-core gate\n");
+        assertThat(run(1, ".ci/nightly bft-core gate")).endsWith(": bft-core gate\n");
         assertThat(run(0, "git worktree list")).hasLineCount(1);
     }
 
@@ -106,14 +106,14 @@ class CiScriptsTest {
         copy("testing/proofs/epochs.smt2");
         commit();
 
-        assertThat(run(1, "Z3=$PWD/missing .ci/evidence proofs")).endsWith(": proofs\n");
+        assertThat(run(1, "Z3=$PWD/missing .ci/nightly proofs")).endsWith(": proofs\n");
         assertThat(run(0, "cat .evidence/*/proofs.log")).contains("The proofs need Z3 5");
     }
 
     @Test
     void anUnknownArgumentIsRefused() throws Exception {
         assertThat(run(2, ".ci/changed nonsense")).contains("no commit 'nonsense'");
-        assertThat(run(2, ".ci/evidence bft")).contains("no step 'bft'");
+        assertThat(run(2, ".ci/nightly bft")).contains("no step 'bft'");
     }
 
     private void copy(String file) throws IOException {

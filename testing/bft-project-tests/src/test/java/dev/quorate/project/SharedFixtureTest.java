@@ -51,7 +51,7 @@ class SharedFixtureTest {
                 new Rule(
                         "(?s)\\A(?!.*\"partly-long\").*quorate\\.test\\.long",
                         "Boolean.getBoolean(\"quorate.test.long\") ? 8 : 2",
-                        ".ci/evidence would leave out the long part. Use @FirstCasesInGate, or the tag partly-long"),
+                        ".ci/nightly would leave out the long part. Use @FirstCasesInGate, or the tag partly-long"),
                 new Rule(
                         "(?s)\\A(?!package dev\\.quorate\\.project).*(\"(\\.\\./)+(docs|starter|bft-|extensions|testing|\\.|[A-Z]+\\.md)[^\"]|Path\\.of\\(\"\\.\\.[/.]*\"|Path\\.of\\(\"\"\\)\\s*\\.toAbsolutePath\\(\\)\\s*\\.getParent)",
                         "Path.of(\"../docs/concepts.md\")",

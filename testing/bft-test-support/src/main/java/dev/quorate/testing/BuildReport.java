@@ -70,7 +70,7 @@ public final class BuildReport {
                 .forEach(line -> System.out.println("[INFO] " + line));
     }
 
-    /** Ignores reports from before {@code since}, and the copies that {@code .ci/evidence} keeps. */
+    /** Ignores reports from before {@code since}, and the copies that {@code .ci/nightly} keeps. */
     static List<String> lines(Path root, Instant since, int slowest) throws IOException {
         BuildReport report = new BuildReport();
         try (Stream<Path> files = Files.find(

@@ -1,4 +1,4 @@
-name: evidence
+name: nightly
 
 on:
   schedule:
@@ -8,7 +8,7 @@ on:
 permissions:
   contents: read
 
-concurrency: evidence
+concurrency: nightly
 
 jobs:
   evidence:
@@ -31,7 +31,7 @@ jobs:
           path: .evidence/passed
           key: evidence-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: evidence-
-      - run: .ci/evidence
+      - run: .ci/nightly
         timeout-minutes: 345 # Leaves time to save the results, from which the next run resumes.
       - uses: actions/cache/save@v5
         if: always()
