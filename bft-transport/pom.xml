@@ -51,7 +51,7 @@
       <id>tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!withoutTests</name>
         </property>
       </activation>
       <dependencies>

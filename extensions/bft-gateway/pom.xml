@@ -70,7 +70,7 @@
       <id>tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!withoutTests</name>
         </property>
       </activation>
       <dependencies>

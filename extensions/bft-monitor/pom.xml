@@ -54,7 +54,7 @@
       <id>tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!withoutTests</name>
         </property>
       </activation>
       <dependencies>

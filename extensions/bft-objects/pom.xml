@@ -48,7 +48,7 @@
       <id>tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!withoutTests</name>
         </property>
       </activation>
       <dependencies>
@@ -82,10 +82,10 @@
     </profile>
     <profile>
       <!-- So that script leaves out the one class that needs the simulator. -->
-      <id>unchecked</id>
+      <id>without-tests</id>
       <activation>
         <property>
-          <name>unchecked</name>
+          <name>withoutTests</name>
         </property>
       </activation>
       <build>

@@ -57,7 +57,7 @@
       <id>tests</id>
       <activation>
         <property>
-          <name>!unchecked</name>
+          <name>!withoutTests</name>
         </property>
       </activation>
       <dependencies>
