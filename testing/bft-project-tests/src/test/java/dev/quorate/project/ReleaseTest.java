@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes a release of a copy as CONTRIBUTING.md says, and compares the folder with what Maven Central demands. */
+/** Makes a release of a copy as docs/internals/releasing.md says, and compares the folder with what Maven Central demands. */
 class ReleaseTest {
     private static final String VERSION = "9.9.9";
     private static final String HOME = "https://example.org/quorate";
@@ -65,7 +65,8 @@ class ReleaseTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void theReleaseFolderHasAllThatIsPublishedAndNothingElse() throws Exception {
         List.of("mvn", "gpg", "gpgconf").forEach(Programs::assumeInstalled);
-        assertThat(Sources.read(Sources.ROOT.resolve("CONTRIBUTING.md"))).contains(COMMAND, "MAVEN_GPG_PASSPHRASE");
+        assertThat(Sources.read(Sources.ROOT.resolve("docs/internals/releasing.md")))
+                .contains(COMMAND, "MAVEN_GPG_PASSPHRASE");
         copyAsRelease();
         Files.createDirectory(dir.resolve("gpg"));
         try {
