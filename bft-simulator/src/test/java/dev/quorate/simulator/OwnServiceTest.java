@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** How somebody simulates their own service. See docs/build/testing.md, which quotes this. */
+/** How somebody simulates their own service. See docs/build/simulating.md, which quotes this. */
 final class OwnServiceTest {
     /** A ticket office: {@code book NAME} takes a seat, {@code list} says who has one. */
     private static final class TicketOffice implements ReplicatedService {
