@@ -4,7 +4,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
 
 /**
- * ANSWER-PART: a part of the frame of a large answer, which the replica holds for its client (docs/internals/links.md). A part without
+ * ANSWER-PART: a part of the frame of a large answer, which the replica holds for its client (docs/internals/large-answers.md). A part without
  * content is an <i>offer</i>. Only sessions that have granted a {@link Credit} get these.
  */
 public record AnswerPart(ReplicaId replica, HeldAnswer answer, int offset, Bytes content) implements ReplicaMessage {

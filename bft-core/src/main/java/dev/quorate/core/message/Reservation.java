@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A session asks for its turn to send bulk data (docs/internals/links.md). This travels as the operation of a
+ * A session asks for its turn to send bulk data (docs/internals/admission.md). This travels as the operation of a
  * {@linkplain RequestId#QUESTION question}, whose answer the replica holds back until that turn. Releases that do not
  * know it answer at once.
  *

@@ -8,7 +8,7 @@ import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 
 /**
- * One backup's part of an erasure-coded proposal, signed by the primary (docs/internals/links.md, "Stripes").
+ * One backup's part of an erasure-coded proposal, signed by the primary (docs/internals/stripes.md).
  *
  * @param proposalBytes the length of the proposal's frame
  * @param index from 0 for the backup that follows the primary

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The client's half of the flow control for answers (docs/internals/links.md). Each replica has a {@link Credit} for large answers, and
+ * The client's half of the flow control for answers (docs/internals/large-answers.md). Each replica has a {@link Credit} for large answers, and
  * offers those that exceed it. The session fetches an offered answer only while its call waits for it, and from only one replica at a
  * time. All times are in nanoseconds.
  *

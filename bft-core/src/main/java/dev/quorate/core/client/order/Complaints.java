@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Complains to all replicas while a session's calls are slow (docs/internals/policies.md, "Replacing a slow primary").
+ * Complains to all replicas while a session's calls are slow (docs/internals/complaints.md).
  * All times are in nanoseconds.
  *
  * <p>Each call has an {@linkplain CallTimes allowance}, which also has to cover its wait for {@link Admission}. Slower

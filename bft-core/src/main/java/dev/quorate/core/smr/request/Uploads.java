@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The replica's half of the flow control for answers (docs/internals/links.md). Every result, fast read and watch report leaves
+ * The replica's half of the flow control for answers (docs/internals/large-answers.md). Every result, fast read and watch report leaves
  * through here. A large answer that exceeds its session's {@link Credit} is held and offered, and the client fetches the parts that it
  * still wants. Sessions of earlier releases grant no credit, and get every answer at once.
  *

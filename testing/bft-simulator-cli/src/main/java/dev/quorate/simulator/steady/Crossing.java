@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 
 /**
  * Crosses every {@link Attack} with every {@link Scene}. A case is called {@code PART,PART@SCENE}, and lasts for two or three rotations of
- * long tenures. Its goal follows from who attacks (docs/internals/policies.md, "The bound").
+ * long tenures. Its goal follows from who attacks (docs/internals/tenures.md, "The bound").
  *
  * <p>Its calls are compared with those of a control without the attack. There, a correct client sends any bulk that the attack does,
  * and a replica that is {@code mute} or {@code resigns} still is or does.

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * How much of this replica's service each client has used, and how many calls it may therefore have ahead of the service
- * (docs/internals/links.md, "Slow services"). None of it is replicated: it affects only when requests are admitted and proposed.
+ * (docs/internals/slow-services.md). None of it is replicated: it affects only when requests are admitted and proposed.
  *
  * <p>A client can make its mean whatever it likes, so the mean serves only as an estimate for calls that have yet to run.
  * Shares follow the time that was used.

@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * Decides when the primary heads for the next checkpoint without waiting for load. It <i>fills</i> the way with one
  * {@linkplain Batch#MARKER marker}. Whatever a single member can cause waits for the {@link CoolDown}.
- * docs/internals/policies.md, "Checkpoints on demand", lists what each reason waits for.
+ * docs/internals/early-checkpoints.md lists what each reason waits for.
  */
 public final class CheckpointPolicy {
     /** Why a checkpoint is {@linkplain #request requested}. */

@@ -10,7 +10,7 @@ import dev.quorate.core.smr.view.Synchronizer;
 import java.util.List;
 
 /**
- * Ends a tenure without wasting the proposals in flight (docs/internals/policies.md, "Winding down"). While clients complain, the
+ * Ends a tenure without wasting the proposals in flight (docs/internals/tenures.md, "Winding down"). While clients complain, the
  * primary holds back the requests that it could not get ordered before the end. Once its links are idle, it resigns. Backups ask when the
  * tenure or its notice ends, so a faulty primary gains no time by going on.
  *

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The calls that are proposed or ordered, and that this replica's service has yet to execute (docs/internals/links.md, "Slow services").
+ * The calls that are proposed or ordered, and that this replica's service has yet to execute (docs/internals/slow-services.md).
  * A primary keeps just enough of them to keep the service busy. The others wait in the pool, where clients take turns, and pay
  * for the time that they have used. Times are in nanoseconds.
  *

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the reasons to replace a primary that take time to show (docs/internals/policies.md, "Replacing a slow primary"). Silence for a timeout acts at
+ * Finds the reasons to replace a primary that take time to show (docs/internals/tenures.md). Silence for a timeout acts at
  * once. Complaints, long waits and {@linkplain Trials comparisons} need no proof, and act after the primary's {@link Tenure}.
  *
  * <p>A replica does not ask why a primary is slow, because an attacker could shape every answer. It only allows for a request's

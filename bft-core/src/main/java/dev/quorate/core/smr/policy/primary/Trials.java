@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Judges comparisons (docs/internals/policies.md, "Comparing primaries"). Only trying another primary shows whether this one is slower than necessary,
+ * Judges comparisons (docs/internals/complaints.md, "Comparing primaries"). Only trying another primary shows whether this one is slower than necessary,
  * so a healthy cluster pays with a view change now and then. The replicas grant {@code f} such <i>trials</i> in a period, to all clients
  * together. A faulty client can use those up. So a primary that is four times as slow as its predecessors needs none.
  *

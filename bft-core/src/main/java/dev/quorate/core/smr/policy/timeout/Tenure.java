@@ -6,7 +6,7 @@ import dev.quorate.core.smr.Carryover;
 import java.util.OptionalLong;
 
 /**
- * The time for which a primary stays in office whoever complains (docs/internals/policies.md, "Replacing a slow primary").
+ * The time for which a primary stays in office whoever complains (docs/internals/tenures.md).
  *
  * <p>The first {@code f} primaries get a <i>short</i> tenure of {@value #TIMEOUTS} view timeouts: one for the NEW-VIEW, one for the first
  * batch, and one for the work that waits. Their successors also get a <i>long</i> one of {@value #LONG_TIMEOUTS} configured timeouts,
