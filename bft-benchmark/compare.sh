@@ -15,7 +15,7 @@ build() {
 
 build_if_needed
 
-# In compare-etcd, this process has the clients of both systems. docs/operate/sizing.md explains its options.
+# In compare-etcd, this process has the clients of both systems. docs/operate/jvm-options.md explains its options.
 exec "$java" "@$option_files/java.options" \
   -XX:+UseSerialGC -Xmn64m -XX:+UseTransparentHugePages -Xlog:disable -Xlog:all=error:stderr \
   -Djava.io.tmpdir="${TMPDIR:-/tmp}" -Dquorate.checkout="$root" \

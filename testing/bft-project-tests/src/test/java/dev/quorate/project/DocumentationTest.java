@@ -147,7 +147,7 @@ class DocumentationTest {
     void whatAClusterOfAnySizeTakesIsDocumented(int n) {
         QuorumSystem quorums = QuorumSystem.of(Protocol.PBFT, n);
         double newView = new MessageSizes(n, quorums.certificate(), 64, Limits.defaults(), false).newView() / 1e6;
-        assertThat(Pages.lines("docs/operate/sizing.md"))
+        assertThat(Pages.lines("docs/operate/sites.md"))
                 .contains(String.format(
                         Locale.ROOT,
                         newView < 10 ? "| %d | %d | %d | %d | %.1f MB |" : "| %d | %d | %d | %d | %.0f MB |",

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A steady load for 31 days of agreed time, against the formulas in {@code sizing.md}. One client uses keys, and another none. */
+/** A steady load for 31 days of agreed time, against the formulas in {@code quotas.md}. One client uses keys, and another none. */
 @Tag("long")
 class MonthOfQuotasTest {
     private static final Duration MONTH = Duration.ofDays(31);

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /** A gateway is one client, so all its callers share one quota for the outcomes of their keyed writes. */
 final class OutcomeQuota {
-    /** The weight of an outcome with a short method name and a small result, as in docs/operate/sizing.md. */
+    /** The weight of an outcome with a short method name and a small result, as in docs/operate/quotas.md. */
     private static final int SMALL_OUTCOME_BYTES = 182;
 
     private OutcomeQuota() {}
