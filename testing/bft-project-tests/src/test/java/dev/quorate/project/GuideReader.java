@@ -35,6 +35,10 @@ final class GuideReader implements AutoCloseable {
             "(?m)^(Picked up |WARNING: |.* Signatures are slower |\\w+: line \\d+: +\\d+ (Killed|Terminated)).*\n|\\e\\[[\\d;]*m");
 
     final Path project;
+    /** The same for every page, since one may continue another. */
+    private final Map<String, Integer> ports =
+            Map.of("17000", firstOfConsecutivePorts(4), "8400", firstOfConsecutivePorts(4));
+
     private final Path dir;
     private final Process shell;
 
@@ -53,7 +57,6 @@ final class GuideReader implements AutoCloseable {
     }
 
     void follow(String path) throws IOException {
-        Map<String, Integer> ports = Map.of("17000", firstOfConsecutivePorts(4), "8400", firstOfConsecutivePorts(4));
         String page = PORT.matcher(Sources.read(Sources.ROOT.resolve(path)))
                 .replaceAll(port -> String.valueOf(ports.get(port.group())));
 

@@ -18,8 +18,10 @@ class LinksAndSnippetsTest {
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
     /** TutorialTest and FirmsGuideTest compile and run the code of these pages. */
-    private static final List<Path> PROJECTS =
-            List.of(Sources.ROOT.resolve("docs/tutorial.md"), Sources.ROOT.resolve("docs/build/parties.md"));
+    private static final List<Path> PROJECTS = List.of(
+            Sources.ROOT.resolve("docs/tutorial.md"),
+            Sources.ROOT.resolve("docs/build/first-upgrade.md"),
+            Sources.ROOT.resolve("docs/build/parties.md"));
 
     static List<Path> pages() {
         return Pages.all();
