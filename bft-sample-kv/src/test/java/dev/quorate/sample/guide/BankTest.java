@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The service on the map of docs/build/embedding.md works. */
+/** The service on the map of docs/build/byte-level.md works. */
 class BankTest {
     private final Bank bank = new Bank();
     private long position;

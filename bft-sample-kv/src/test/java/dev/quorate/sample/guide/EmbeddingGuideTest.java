@@ -43,7 +43,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/build/embedding.md shows works. */
+/** What the guides to embedding a replica and to byte-level services show works. */
 class EmbeddingGuideTest {
     private static final SignatureScheme SCHEME = SignatureScheme.named(SignatureScheme.DEFAULT);
     private static final SecureRandom RANDOM = new SecureRandom();

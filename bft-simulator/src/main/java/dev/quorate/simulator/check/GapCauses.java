@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Decides whether a watch's gap has one of the causes in docs/build/watching.md. The limits are the guide's, and not taken from the code. */
+/** Decides whether a watch's gap has one of the causes in docs/reference/watches.md. The limits are that page's, and not taken from the code. */
 final class GapCauses {
     private static final long HISTORY_BYTES = 16 << 20;
     private static final long ANSWER_BYTES = 1088 << 10;

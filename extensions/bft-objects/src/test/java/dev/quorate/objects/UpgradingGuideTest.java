@@ -12,7 +12,7 @@ import dev.quorate.objects.evolution.SinceVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A rolling upgrade by the rules of docs/operate/upgrading.md. docs/build/upgrade-testing.md quotes it. */
+/** A rolling upgrade by the rules of docs/build/evolving.md. docs/build/upgrade-testing.md quotes it. */
 class UpgradingGuideTest {
     /** The code that is deployed. */
     static final class Version0 {

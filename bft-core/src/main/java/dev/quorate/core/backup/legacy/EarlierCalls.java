@@ -60,7 +60,7 @@ public final class EarlierCalls {
             throw new ConfigException(
                     "the log is from the epochs version, and would now produce a different state from the acknowledged one: "
                             + changed.get()
-                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of the epochs version' in docs/operate/earlier-versions.md. To accept the different state, start this replica once with acceptChangedResults");
+                            + ". The store is unchanged. Have that version of Quorate take a checkpoint: see 'Objects of release 0.2' in docs/operate/earlier-versions.md. To accept the different state, start this replica once with acceptChangedResults");
         }
     }
 

@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Version 1 of {@link Deployed}, as docs/operate/upgrading.md shows it. */
+/** Version 1 of {@link Deployed}, as docs/build/evolving.md shows it. */
 final class Next {
     private Next() {}
 
