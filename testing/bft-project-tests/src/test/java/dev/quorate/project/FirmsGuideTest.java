@@ -27,6 +27,7 @@ class FirmsGuideTest {
             String pom = Sources.groups("(?s)```xml\n(.*?)```", Sources.read(Sources.ROOT.resolve("docs/tutorial.md")))
                     .get(0);
             Files.writeString(reader.project.resolve("pom.xml"), pom.replace("visits", "auction"));
+            Sources.copyExample("auction", reader.project);
             Files.copy(
                     Sources.ROOT.resolve("docs/examples/check_receipt.py"), reader.project.resolve("check_receipt.py"));
             reader.type("python3() { command " + Python.with("ecdsa, yaml") + " \"$@\"; }\n");

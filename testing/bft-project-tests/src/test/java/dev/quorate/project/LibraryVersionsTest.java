@@ -49,7 +49,7 @@ class LibraryVersionsTest {
         String built = Sources.groups("<" + property + ">(.+)<", Sources.read(Sources.ROOT.resolve("pom.xml")))
                 .get(0);
         String oldest = Sources.groups(
-                        "(\\S+) \\| " + built + " ", Sources.read(Sources.ROOT.resolve("docs/build/hosting.md")))
+                        "(\\S+) \\| " + built + " ", Sources.read(Sources.ROOT.resolve("docs/build/libraries.md")))
                 .get(0);
 
         library.require(Library.class.getClassLoader());

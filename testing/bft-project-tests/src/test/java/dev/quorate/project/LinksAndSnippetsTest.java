@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.project.Sources.Source;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,11 +19,9 @@ class LinksAndSnippetsTest {
     private static final Pattern DEPENDENCY =
             Pattern.compile("<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");
-    /** TutorialTest and FirmsGuideTest compile and run the code of these pages. */
-    private static final List<Path> PROJECTS = List.of(
-            Sources.ROOT.resolve("docs/tutorial.md"),
-            Sources.ROOT.resolve("docs/build/first-upgrade.md"),
-            Sources.ROOT.resolve("docs/build/parties.md"));
+    /** TutorialTest compiles and runs the code of these pages. */
+    private static final List<Path> PROJECTS =
+            List.of(Sources.ROOT.resolve("docs/tutorial.md"), Sources.ROOT.resolve("docs/build/first-upgrade.md"));
 
     static List<Path> pages() {
         return Pages.all();
@@ -53,27 +53,22 @@ class LinksAndSnippetsTest {
         }
     }
 
+    /** FirmsGuideTest and SpringBootGuideTest build and run the example projects. */
     @Test
     void everySnippetOfJavaIsCodeOfATest() {
-        List<String> sources = Sources.withStarterIn("src/test/java").stream()
-                .map(source -> withoutSpace(source.text()))
+        List<String> sources = Stream.concat(
+                        Sources.withStarterIn("src/test/java").stream().map(Source::file),
+                        Sources.files(Sources.EXAMPLES, ".java").stream())
+                .map(file -> withoutSpace(Sources.read(file)))
                 .toList();
         for (Path page :
                 pages().stream().filter(each -> !PROJECTS.contains(each)).toList()) {
-            for (String snippet : Pages.blocks(withoutSpringBoot(page), "java")) {
+            for (String snippet : Pages.blocks(Sources.read(page), "java")) {
                 assertThat(sources)
                         .as("%s shows code that is in no test: %s", page, snippet)
                         .anyMatch(source -> source.contains(withoutSpace(snippet)));
             }
         }
-    }
-
-    /** SpringBootGuideTest compiles and runs the code of that section. */
-    private static String withoutSpringBoot(Path page) {
-        String text = Sources.read(page);
-        return page.endsWith("docs/build/hosting.md")
-                ? text.replaceFirst("(?ms)^## Spring Boot$.*?(?=^## |\\z)", "")
-                : text;
     }
 
     private static String withoutSpace(String text) {
@@ -84,7 +79,9 @@ class LinksAndSnippetsTest {
     void everyDependencyIsAModuleInItsVersion() {
         String pom = Sources.read(Sources.ROOT.resolve("pom.xml"));
         int found = 0;
-        for (Path page : pages()) {
+        List<Path> files = new ArrayList<>(pages());
+        files.add(Sources.EXAMPLES.resolve("spring-boot/pom.xml"));
+        for (Path page : files) {
             for (MatchResult dependency :
                     DEPENDENCY.matcher(Sources.read(page)).results().toList()) {
                 if (dependency.group(1).equals("junit-jupiter")) {

@@ -16,6 +16,8 @@ final class Sources {
     /** Surefire runs in the module's directory. */
     static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
 
+    static final Path EXAMPLES = ROOT.resolve("docs/examples");
+
     private Sources() {}
 
     /** One file. Its name is qualified, such as {@code dev.quorate.core.Replica}. */
@@ -70,6 +72,18 @@ final class Sources {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Copies a project from {@code docs/examples}, without anything that a build has left there. */
+    static void copyExample(String name, Path project) throws IOException {
+        Path example = EXAMPLES.resolve(name);
+        for (Path file : files(example, "")) {
+            if (Files.isRegularFile(file) && !file.startsWith(example.resolve("target"))) {
+                Path copy = project.resolve(example.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
+            }
         }
     }
 

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Builds the Spring Boot section of docs/build/hosting.md into a jar, and runs a cluster of it. */
+/** Builds the example of docs/build/spring-boot.md into a jar, and runs a cluster of it. */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SpringBootGuideTest {
@@ -44,16 +42,7 @@ class SpringBootGuideTest {
     @BeforeAll
     static void build(@TempDir Path project, @TempDir Path repository) throws Exception {
         Programs.assumeInstalled("mvn");
-        String page = Sources.read(Sources.ROOT.resolve("docs/build/hosting.md"));
-        String section =
-                Sources.groups("(?ms)^## Spring Boot$(.*?)(?=^## |\\z)", page).get(0);
-        for (MatchResult block : GuideReader.BLOCK.matcher(section).results().toList()) {
-            if (!block.group(2).isEmpty()) {
-                Path file = project.resolve(block.group(1));
-                Files.createDirectories(file.getParent());
-                Files.writeString(file, block.group(3));
-            }
-        }
+        Sources.copyExample("spring-boot", project);
         Programs.run(new ProcessBuilder(
                         "mvn", "-B", "-q", "-Dmaven.repo.local=" + MavenRepository.create(repository), "package")
                 .directory(project.toFile()));

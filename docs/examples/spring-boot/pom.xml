@@ -1,0 +1,30 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>4.2.1</version>
+  </parent>
+  <groupId>com.example</groupId>
+  <artifactId>visits</artifactId>
+  <packaging>jar</packaging>
+  <version>1</version>
+
+  <dependencies>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>bft-objects</artifactId>
+      <version>2.0.0-SNAPSHOT</version></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>bft-operator</artifactId>
+      <version>2.0.0-SNAPSHOT</version></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>bft-state-rocksdb</artifactId>
+      <version>2.0.0-SNAPSHOT</version><scope>runtime</scope></dependency>
+  </dependencies>
+
+  <build>
+    <finalName>visits</finalName>
+    <plugins>
+      <plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,5 @@
+package visits;
+
+public interface Visits {
+    int visit(String page);
+}
