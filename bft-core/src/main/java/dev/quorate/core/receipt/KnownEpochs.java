@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What a checker knows of a cluster's past, and the rule for old signatures that follows from it: see docs/build/receipts.md. A
+ * What a checker knows of a cluster's past, and the rule for old signatures that follows from it: see docs/build/old-evidence.md. A
  * {@link ClusterHistory} fills a fresh copy, and never changes it afterwards.
  *
  * @param begins by epoch, a position that no earlier epoch has exceeded

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The commands of docs/build/receipts.md and docs/build/journal.md. Apostrophes stand for quotes in what they print. */
+/** The commands of the pages on receipts, proofs and the journal. Apostrophes stand for quotes in what they print. */
 class InspectingTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(Depot::service)
@@ -91,7 +91,7 @@ class InspectingTest {
     private static void assertInGuide(String page, String printed) throws IOException {
         String general = printed.replaceAll("('(?:time|position|cluster|inputs|journalBeganAt)': ?)'[^']*'", "$1'…'")
                 .replaceAll("('signers': |'receipts':)\\[.*]", "$1[…]");
-        assertThat(Files.readString(Path.of("../../docs/build", page)))
+        assertThat(Files.readString(Path.of("../../docs", page)))
                 .contains("```json\n" + general.replace('\'', '"') + "```");
     }
 
@@ -100,12 +100,14 @@ class InspectingTest {
     void theCommandsPrintWhatTheGuideShows() throws Exception {
         List<Receipt> receipts = new CopyOnWriteArrayList<>();
         store(Receipt.collecting(cluster.client(1), receipts::add), 7, "tin");
-        assertInGuide("receipts.md", check(0, "receipt", receipts.get(0).toText()));
-        assertInGuide("receipts.md", check(0, "proof", prove(Span.key(east(7)))));
+        assertInGuide("build/receipts.md", check(0, "receipt", receipts.get(0).toText()));
+        assertInGuide("build/proofs.md", check(0, "proof", prove(Span.key(east(7)))));
         export(0, dir.resolve("export"));
-        assertInGuide("journal.md", Files.readString(dir.resolve("export")).replace('"', '\''));
         assertInGuide(
-                "journal.md",
+                "operate/journal-exports.md",
+                Files.readString(dir.resolve("export")).replace('"', '\''));
+        assertInGuide(
+                "build/auditing.md",
                 run(
                         0,
                         "check-journal",
@@ -113,7 +115,7 @@ class InspectingTest {
                         dir.resolve("export"),
                         Exports.untilItsEnd(dir.resolve("export"))));
         assertInGuide(
-                "journal.md",
+                "build/auditing.md",
                 run(0, "dump-backup", backUp(), "--cluster", cluster.folder().path()));
     }
 

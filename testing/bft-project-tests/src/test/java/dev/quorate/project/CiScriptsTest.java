@@ -78,7 +78,7 @@ class CiScriptsTest {
     void evidenceKeepsTheResultsWhoseInputsAreUnchanged() throws Exception {
         String command = ".ci/nightly bft-crypto bft-operator gate";
         assertThat(run(0, command)).doesNotContain("passed on");
-        write("docs/build/journal.md", "changed");
+        write("docs/build/receipts.md", "changed");
         commit();
         assertThat(run(0, command))
                 .containsPattern("bft-crypto +passed on")
