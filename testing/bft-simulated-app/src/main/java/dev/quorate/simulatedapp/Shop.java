@@ -222,7 +222,7 @@ public final class Shop implements Application {
         return plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WRONG_CLOCK);
     }
 
-    /** The exceptions of docs/build/toolbox.md: a liar in MinBFT, and a smaller cluster with too many wrong clocks. */
+    /** The exceptions of docs/build/leases.md: a liar in MinBFT, and a smaller cluster with too many wrong clocks. */
     private static boolean isTimeBounded(RunPlan plan) {
         boolean mayRunMinBft = plan.protocol() == Protocol.MINBFT
                 || plan.changes().stream().anyMatch(change -> change.has(PlannedChange.Kind.PROTOCOL));

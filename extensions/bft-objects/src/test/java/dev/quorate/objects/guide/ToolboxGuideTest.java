@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/build/toolbox.md. */
+/** The examples of docs/build/toolbox.md and docs/build/toolbox-rules.md. */
 class ToolboxGuideTest {
     private final LocalClient cluster = LocalClient.of(service());
     private final List<String> archive = new ArrayList<>();
