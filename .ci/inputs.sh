@@ -54,7 +54,7 @@ long_inputs_of() {
   case ${1##*/} in
     bft-sample-kv-cli) echo README.md docs/operate/{creating,external-keys,reconfiguration,tpm}.md docs/examples ;;
     bft-benchmark) echo bft-sample-kv/kv ;;
-    bft-usig-testkit) echo docs/build/custom-usig.md ;;
+    bft-usig-testkit) echo docs/operate/custom-usig.md ;;
     bft-operator) echo docs/build/{auditing,proofs,receipts}.md docs/operate/journal-exports.md ;;
   esac
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine;
 /** Replaces the example's card by the commands in the guide. */
 @Tag("long")
 class LostUsigGuideTest {
-    private static final Path GUIDE = Path.of("../../docs/build/custom-usig.md");
+    private static final Path GUIDE = Path.of("../../docs/operate/custom-usig.md");
 
     private final TestCluster cluster = TestCluster.of(Nothing::new)
             .protocol(Protocol.MINBFT)
