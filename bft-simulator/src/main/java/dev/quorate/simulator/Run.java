@@ -232,7 +232,7 @@ final class Run {
         return new SustainedLoadPhase(world, cluster, tenures, timeout()).run(this::runUntil);
     }
 
-    /** A liar that keeps ending epochs may keep a replica behind until it is needed (docs/internals/epochs.md), so this precedes the catch-up. */
+    /** A liar that keeps ending epochs may keep a replica behind until it is needed (docs/internals/rejoin-epochs.md), so this precedes the catch-up. */
     private Optional<Violation> serveWithoutLiars() {
         cluster.stopLiars();
         if (plan.hasSlowdowns()) {

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 /**
  * The protocol that a replica runs for the rest of the epoch after carrying out a {@link Decision}. Its store holds the
  * epoch's final state. The replica neither votes nor executes, but only signs a CHECKPOINT for that state. A quorum of
- * these CHECKPOINTs forms an ordinary HANDOVER, which clients and other replicas follow. See docs/internals/epochs.md
+ * these CHECKPOINTs forms an ordinary HANDOVER, which clients and other replicas follow. See docs/internals/recovery.md
  * for the correctness argument.
  */
 final class DecidedEnd implements ReplicaProtocol {

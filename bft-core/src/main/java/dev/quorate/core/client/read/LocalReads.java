@@ -37,7 +37,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Reads that one trusted replica answers alone (docs/internals/replication.md, "Local reads"). Each names the session's last executed
+ * Reads that one trusted replica answers alone (docs/internals/sessions.md, "Local reads"). Each names the session's last executed
  * request, which the replica checks, and needs an answer from no earlier a position than this client has seen. Until then it is
  * repeated, but never sent elsewhere. All times are in nanoseconds.
  *

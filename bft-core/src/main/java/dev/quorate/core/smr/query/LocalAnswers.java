@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The replica's rules for local reads (docs/internals/replication.md, "Local reads"). Its state may be old, but must include the
+ * The replica's rules for local reads (docs/internals/sessions.md, "Local reads"). Its state may be old, but must include the
  * client's writes, and must never be older than one that it has served, even before a crash. The driver checks who is allowed.
  */
 public final class LocalAnswers {
