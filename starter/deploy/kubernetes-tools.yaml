@@ -9,7 +9,7 @@
 #   kubectl scale statefulset seats-2 --replicas=1
 #
 # To leave the replica running, omit its three commands, and let sed delete the claim's line: -e /CLAIM/d.
-# Quorate's docs/operate/deploying.md has the steps of a restore.
+# Quorate's docs/operate/kubernetes-tools.md has the steps of a restore.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -10,7 +10,7 @@
 # Add each of your service's *.properties to the first command. With MinBFT, add --from-file=usig-2 to the third.
 # The 3 is n - f of the whole cluster, however few of its replicas you run.
 # The last command matters: a replica that later loses its disk must not take itself for a new one.
-# Quorate's docs/operate/deploying.md explains addresses, updates, new keys and restores.
+# Quorate's docs/operate/kubernetes.md explains addresses, updates and new keys.
 apiVersion: v1
 kind: Service
 metadata:
@@ -117,7 +117,7 @@ spec:
                 n=${n%.key}
                 if [ -e /first-start/new ] && [ ! -e /data/given/first-start ]; then
                   while [ -e /first-start/restored ] && [ ! -e /data/store-$n ]; do
-                    echo "Waiting for the restored store-$n: see deploying.md"
+                    echo "Waiting for the restored store-$n: see kubernetes-tools.md"
                     sleep 5
                   done
                   for file in /first-start/*; do

@@ -54,10 +54,9 @@ class DeployFilesTest {
 
     @Test
     void theGuideHasTheCommandsOfTheManifests() {
-        String guide = Pages.text("docs/operate/deploying.md");
-
-        assertThat(guide).contains(String.join("\n", DeployFiles.header("kubernetes.yaml")));
-        assertThat(guide.lines())
+        assertThat(Pages.text("docs/operate/kubernetes.md"))
+                .contains(String.join("\n", DeployFiles.header("kubernetes.yaml")));
+        assertThat(Pages.lines("docs/operate/kubernetes-tools.md"))
                 .containsAll(DeployFiles.header("kubernetes-tools.yaml").stream()
                         .filter(command -> !command.endsWith("verify /data"))
                         .toList());

@@ -142,7 +142,7 @@ class DeployedClusterTest {
 
     /** Runs the guide's commands that begin like this, for replica 0. What they ask of a container happens on the host. */
     private static void followInContainer(Host host, Path folder, String... beginnings) throws IOException {
-        List<String> commands = Pages.text("docs/operate/deploying.md")
+        List<String> commands = Pages.text("docs/operate/kubernetes-tools.md")
                 .lines()
                 .map(String::strip)
                 .filter(line -> Stream.of(beginnings).anyMatch(line::startsWith))

@@ -93,8 +93,8 @@ class KubernetesTest {
 
     /** Runs the guide's block that contains a text, except for its commands in containers. Meanwhile, a pod gets a status. */
     private void follow(String text, String pod, String status) throws Exception {
-        List<String> commands =
-                Sources.groups("(?ms)^ *```\\w*\n(.*?)^ *```$", Pages.text("docs/operate/deploying.md")).stream()
+        String guide = Pages.text("docs/operate/kubernetes.md") + Pages.text("docs/operate/kubernetes-tools.md");
+        List<String> commands = Sources.groups("(?ms)^ *```\\w*\n(.*?)^ *```$", guide).stream()
                         .filter(block -> block.contains(text))
                         .flatMap(String::lines)
                         .filter(line -> !line.matches(" *(tar|seats) .*"))

@@ -72,7 +72,7 @@ class ModulePathTest {
 
     @Test
     void aModuleStartsAReplicaAndServesItsMetrics() throws Exception {
-        assertThat(Sources.read(Sources.ROOT.resolve("docs/operate/deploying.md")))
+        assertThat(Sources.read(Sources.ROOT.resolve("docs/operate/platforms.md")))
                 .contains(DESCRIPTOR, OPTIONS);
         String libraries = libraries();
         Path starter = Sources.ROOT.resolve("starter/src/main/java/com/example/seats");
