@@ -149,7 +149,7 @@ public final class IsolatedUsigProvider implements UsigProvider {
                             + "). Start it first: java -jar usig-isolated.jar serve " + directory
                             + (Files.isDirectory(directory)
                                     ? ""
-                                    : ". If that directory is lost, see \"A lost isolated USIG\" in docs/operate/reconfiguration.md"));
+                                    : ". If that directory is lost, see \"A lost isolated USIG\" in docs/operate/switching-protocols.md"));
         }
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types what docs/operate/reconfiguration.md says, one command after the other, while a client writes. */
+/** Types what the pages on reconfiguration say, one command after the other, while a client writes. */
 @Tag("long")
 class ChangingGuideTest {
     @TempDir
@@ -46,7 +46,7 @@ class ChangingGuideTest {
 
     @Test
     void everyExampleWorksAndNoWriteIsLostOrRepeated() throws Exception {
-        List<String> commands = GuideTerminal.commands("reconfiguration.md");
+        List<String> commands = GuideTerminal.commands("reconfiguration.md", "replicas.md", "clients.md", "keys.md", "switching-protocols.md", "administrators.md", "signing.md");
         assertThat(commands).hasSizeGreaterThan(15);
         try (Writers writers = Writers.start(cluster, 1)) {
             writers.awaitMore(1);

@@ -26,9 +26,13 @@ final class GuideTerminal implements AutoCloseable {
     private final Map<String, String> meanings = new HashMap<>();
     private final List<Process> replicas = new ArrayList<>();
 
-    /** The lines of a guide's blocks that name no language. */
-    static List<String> commands(String guide) throws IOException {
-        return blocks(guide, "").stream().flatMap(String::lines).toList();
+    /** The lines of the guides' blocks that name no language. */
+    static List<String> commands(String... guides) throws IOException {
+        List<String> commands = new ArrayList<>();
+        for (String guide : guides) {
+            blocks(guide, "").forEach(block -> commands.addAll(block.lines().toList()));
+        }
+        return commands;
     }
 
     static List<String> blocks(String guide, String language) throws IOException {
