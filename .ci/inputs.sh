@@ -52,7 +52,7 @@ inputs_of() {
 long_inputs_of() {
   inputs_of "$1"
   case ${1##*/} in
-    bft-sample-kv-cli) echo README.md docs/operate/{creating,external-keys,reconfiguration,replicas,clients,keys,switching-protocols,administrators,signing,tpm}.md docs/examples ;;
+    bft-sample-kv-cli) echo README.md docs/operate/{creating,external-keys,reconfiguration,replicas,clients,keys,switching-protocols,administrators,signing,tpm-setup,tpm-maintenance}.md docs/examples ;;
     bft-benchmark) echo bft-sample-kv/kv ;;
     bft-usig-testkit) echo docs/operate/custom-usig.md ;;
     bft-operator) echo docs/build/{auditing,proofs,receipts}.md docs/operate/journal-exports.md ;;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * A late phase of a run in which the budgets of all USIGs are spent. Calls have to wait, and the replicas have to keep their primary
- * and stay ready (docs/operate/tpm.md). The cluster must be quiet before, and its liars gone.
+ * and stay ready (docs/operate/tpm-budget.md). The cluster must be quiet before, and its liars gone.
  */
 final class UsigBudgetPhase {
     /** Longer than a short tenure, and than the grace period of a replica's health. */

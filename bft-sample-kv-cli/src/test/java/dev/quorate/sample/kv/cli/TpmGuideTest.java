@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types what docs/operate/tpm.md says, with a folder, a software TPM and a process for each party. */
+/** Types what the pages on TPMs say, with a folder, a software TPM and a process for each party. */
 @Tag("long")
 class TpmGuideTest {
     private static final List<String> PARTIES = List.of("alpha", "beta", "gamma");
@@ -44,7 +44,7 @@ class TpmGuideTest {
     void threePartiesVerifyEachOthersTpmsAndRunACluster() throws Exception {
         terminal.define("ROOTS", Files.createDirectory(temporary.resolve("roots")));
         PARTIES.forEach(this::define);
-        for (String command : GuideTerminal.commands("tpm.md")) {
+        for (String command : GuideTerminal.commands("tpm-setup.md", "tpm-maintenance.md")) {
             int parties = command.matches("kv (card|replica|usig (challenge|answer|check)) .*") ? PARTIES.size() : 1;
             for (int party = 0; party < parties; party++) {
                 type(asParty(party, command));

@@ -121,7 +121,7 @@ public final class Lease implements AutoCloseable {
      * warning is logged. Check {@link #isHeld} before each step that only a holder may take.
      *
      * <p>Each renewal is an ordered request, and there are three per lease duration. With TPMs, they count against the write
-     * budget: see docs/operate/tpm.md.
+     * budget: see docs/operate/tpm-budget.md.
      */
     public Lease keep() {
         if (isKept.compareAndSet(false, true)) {

@@ -20,7 +20,7 @@ record State(TpmIdentity identity, int keyHandle, long firstValue, boolean isRea
             "tpm-state",
             0x51545053,
             "Restore this file from any backup, and start the replica again. Without a backup, replace the replica with"
-                    + " a new card: see docs/operate/tpm.md");
+                    + " a new card: see docs/operate/tpm-maintenance.md");
 
     Layout layout() {
         return identity.layout();

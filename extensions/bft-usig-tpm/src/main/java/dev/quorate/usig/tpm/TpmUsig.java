@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class TpmUsig implements Usig {
     static final String NEW_GENERATION =
-            "The replica needs a new generation: let it rejoin, as docs/operate/tpm.md describes";
+            "The replica needs a new generation: let it rejoin, as docs/operate/tpm-maintenance.md describes";
 
     private final Tpms tpms;
     private final Path directory;
@@ -97,7 +97,7 @@ final class TpmUsig implements Usig {
                     "the TPM at " + device + " does not have the key of the USIG in " + directory + ". If this is the"
                             + " wrong TPM, correct " + directory.resolve(DeviceFile.NAME)
                             + ". If it was cleared or exchanged,"
-                            + " replace the replica with a new card: see docs/operate/tpm.md");
+                            + " replace the replica with a new card: see docs/operate/tpm-maintenance.md");
         }
         if (!installer.hasIndices(state.layout())) {
             throw lost(Reason.CORRUPT, "one of its NV indices was deleted");
