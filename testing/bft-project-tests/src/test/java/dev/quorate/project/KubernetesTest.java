@@ -95,10 +95,10 @@ class KubernetesTest {
     private void follow(String text, String pod, String status) throws Exception {
         String guide = Pages.text("docs/operate/kubernetes.md") + Pages.text("docs/operate/kubernetes-tools.md");
         List<String> commands = Sources.groups("(?ms)^ *```\\w*\n(.*?)^ *```$", guide).stream()
-                        .filter(block -> block.contains(text))
-                        .flatMap(String::lines)
-                        .filter(line -> !line.matches(" *(tar|seats) .*"))
-                        .toList();
+                .filter(block -> block.contains(text))
+                .flatMap(String::lines)
+                .filter(line -> !line.matches(" *(tar|seats) .*"))
+                .toList();
         assertThat(commands).isNotEmpty();
         Process shell = plane.shell(commands).start();
         try {

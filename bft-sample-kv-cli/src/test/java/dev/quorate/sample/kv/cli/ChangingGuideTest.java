@@ -46,7 +46,14 @@ class ChangingGuideTest {
 
     @Test
     void everyExampleWorksAndNoWriteIsLostOrRepeated() throws Exception {
-        List<String> commands = GuideTerminal.commands("reconfiguration.md", "replicas.md", "clients.md", "keys.md", "switching-protocols.md", "administrators.md", "signing.md");
+        List<String> commands = GuideTerminal.commands(
+                "reconfiguration.md",
+                "replicas.md",
+                "clients.md",
+                "keys.md",
+                "switching-protocols.md",
+                "administrators.md",
+                "signing.md");
         assertThat(commands).hasSizeGreaterThan(15);
         try (Writers writers = Writers.start(cluster, 1)) {
             writers.awaitMore(1);
