@@ -62,7 +62,7 @@ class ChangeOutcomeTest {
         }
     }
 
-    /** The procedure of docs/operate/reconfiguration.md. */
+    /** The procedure of docs/operate/switching-protocols.md. */
     @Test
     @Tag("long")
     void aReplicaThatLostItsUsigGetsAnotherOne(@TempDir Path away) throws Exception {
@@ -93,7 +93,7 @@ class ChangeOutcomeTest {
         }
     }
 
-    /** The procedure of docs/operate/reconfiguration.md. */
+    /** The procedure of docs/operate/replicas.md. */
     @Test
     @Tag("long")
     void aStoppedReplicaMovesWithItsData() throws Exception {
