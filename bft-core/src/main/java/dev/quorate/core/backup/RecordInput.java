@@ -33,7 +33,8 @@ final class RecordInput {
             throw new InvalidBackupException("not a backup: the file is empty");
         }
         if (!Arrays.equals(found, 0, found.length, magic, 0, found.length)) {
-            throw new InvalidBackupException("not a backup: it does not begin with \"quorate-backup\" and a zero byte");
+            throw new InvalidBackupException(
+                    "not a backup: it does not begin with \"quorate-backup\" and a zero byte. Decrypt or unpack it first");
         }
         int version = ByteBuffer.wrap(take(Short.BYTES)).getChar();
         if (version != RecordOutput.VERSION) {
@@ -111,7 +112,8 @@ final class RecordInput {
 
     void requireEndOfFile() throws IOException {
         if (in.read() >= 0) {
-            throw new InvalidBackupException("the backup has extra bytes after its end mark at byte " + start);
+            throw new InvalidBackupException(
+                    "the backup has extra bytes after its end mark at byte " + start + ". Use another copy");
         }
     }
 

@@ -421,7 +421,7 @@ final class Replay {
                 + " produces a different state from the one that the replicas signed. Use the service and the settings that they "
                 + "ran. If you do, the service is not deterministic, or a faulty primary has filled a gap. A store may still hold"
                 + " the signed state: back up all stores again, with each of these files after --with. If that does not help, see"
-                + " 'A state that cannot be rebuilt' in docs/operate/restoring.md");
+                + " 'A state that cannot be rebuilt' in docs/operate/failed-restores.md");
     }
 
     private StateImage snapshot(SequenceNumber at, Bookkeeping bookkeeping) throws IOException {

@@ -97,7 +97,8 @@ public interface Trust {
             if (!head.config().clusterId().equals(trusted.clusterId())) {
                 throw new InvalidBackupException(
                         "the backup is from a different cluster than the configuration, whose id is "
-                                + trusted.clusterId().toHex());
+                                + trusted.clusterId().toHex()
+                                + ". If the cluster was restored since, use the cluster.yaml from before that");
             }
             Optional<ClusterConfig> reached = Evidence.OF_BACKUP.reach(
                     trusted, head.handovers(), head.config().epoch().code());

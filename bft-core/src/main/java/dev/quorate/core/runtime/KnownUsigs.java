@@ -69,7 +69,9 @@ final class KnownUsigs implements UiVerifier {
             if (identity.epoch() == 0) {
                 throw e; // A new cluster's USIG: the configuration is wrong.
             }
-            log.warn("One of the cluster's USIGs is not valid here: {}", e.getMessage());
+            log.warn(
+                    "One of the cluster's USIGs is not valid here: {}. Its replica's votes cannot be verified: check that replica's USIG and release, or replace it",
+                    e.getMessage());
             return (message, ui) -> false;
         }
     }

@@ -257,7 +257,7 @@ final class OwnUsig implements AutoCloseable {
             platform.log()
                     .warn(
                             "The store lacks {} messages that the USIG has certified. Unless another replica has them all, this "
-                                    + "replica's votes are ignored. In that case, move its store away and restart it",
+                                    + "replica's votes are ignored. In that case, wait until 'may-stop' agrees, stop it, move its store away, and start it to rejoin",
                             usig.lastCounter() - stored - frames.size());
         }
         return frames;
@@ -345,7 +345,7 @@ final class OwnUsig implements AutoCloseable {
             try {
                 usig.close();
             } catch (IOException | RuntimeException e) {
-                platform.log().warn("The USIG could not be closed", e);
+                platform.log().warn("The USIG could not be closed. Check it and its disk before restarting", e);
             }
             usig = null;
         }

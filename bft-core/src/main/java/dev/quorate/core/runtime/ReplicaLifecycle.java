@@ -149,7 +149,9 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             store.forgetCounter();
         }
         if (setup.acceptChangedResults()) {
-            log.warn("{} accepts changed results: it does not check this replay", name());
+            log.warn(
+                    "{} accepts changed results: it does not check this replay. Remove that option before the next start",
+                    name());
             Results voiding =
                     ReplayCheck.voiding(membership.self(), config().epoch().begin());
             added.add(current.core().sealer().seal(voiding).frame());
@@ -207,7 +209,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
         if (store.hasLostStore()) {
             log.warn(
                     "{} does not remember what it sent before ({}), and may contradict it: it only listens, and counts"
-                            + " among the f = {} faulty replicas, until it has rejoined",
+                            + " among the f = {} faulty replicas, until it has rejoined. Stop no other replica meanwhile",
                     self,
                     whyStoreIsLost(store.found().condition()),
                     config().f());
@@ -330,7 +332,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
             setup.files().keep(config());
         } catch (RuntimeException e) {
             log.warn(
-                    "The configuration of {} cannot be written to its file: {}. The replica continues with the copy in its store",
+                    "The configuration of {} cannot be written to its file: {}. The replica continues with the copy in its store. Make the directory writable, or copy the current file there",
                     config().epoch(),
                     e.getMessage());
         }
@@ -516,7 +518,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
                 store.afterLastVote();
             }
         } catch (IOException e) {
-            log.warn("The store could not be closed cleanly: {}", e.getMessage());
+            log.warn("The store could not be closed cleanly: {}. Check the disk before restarting", e.getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

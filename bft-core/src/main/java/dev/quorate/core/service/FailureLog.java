@@ -40,7 +40,12 @@ final class FailureLog {
                 LOG.debug("Its stack trace", LogText.of(e));
             }
         } else if (isFromNewPlace(e) || Long.bitCount(times) == 1) {
-            LOG.warn("The service {} {}. This is exception number {} of its type", what, where, times, LogText.of(e));
+            LOG.warn(
+                    "The service {} {}. This is exception number {} of its type. Return expected errors as results",
+                    what,
+                    where,
+                    times,
+                    LogText.of(e));
         }
     }
 

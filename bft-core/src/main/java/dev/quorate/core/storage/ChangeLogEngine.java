@@ -51,7 +51,10 @@ final class ChangeLogEngine implements StateEngine {
         }
         ChangeLogReader.Result result = ChangeLogReader.replay(disk, memory);
         if (result.isDamaged()) {
-            LOG.warn("{} in {} is corrupt, and was set aside. The map will be rebuilt", Layout.CHANGE_LOG, disk);
+            LOG.warn(
+                    "{} in {} is corrupt, and was set aside. The map will be rebuilt. Check this machine's disk",
+                    Layout.CHANGE_LOG,
+                    disk);
             ChangeLogReader.salvage(disk, Layout.CHANGE_LOG, memory);
             moveAside();
         } else if (result.cleanHead().isPresent()) {

@@ -524,7 +524,10 @@ final class NettySession {
                 inspections.leaveEpoch();
                 return Optional.of(new Next(entering, core));
             } catch (ConfigException e) {
-                LOG.warn("{} closes: the cluster does not admit its key any more: {}", id, e.getMessage());
+                LOG.warn(
+                        "{} closes: the cluster does not admit its key any more: {}. Install the new key and cluster.yaml",
+                        id,
+                        e.getMessage());
 
                 return Optional.empty();
             }

@@ -143,7 +143,8 @@ final class NoticeLog implements Consumer<Notice> {
                     Level.WARN,
                     notice,
                     "fell behind: it executed up to " + behind.executed()
-                            + ", but its peers have discarded the log up to " + behind.stable());
+                            + ", but its peers have discarded the log up to " + behind.stable()
+                            + ". That is normal after a restart. Otherwise give it a faster machine or network");
         } else if (notice instanceof Notice.CheckpointsStall stall) {
             checkpointStalls.increment();
             log(

@@ -135,7 +135,10 @@ final class RecordRing {
             storage.force();
         }
         if (restored > 0) {
-            LOG.warn("{}: restored {} records that were unreadable in one of the two copies", where, restored);
+            LOG.warn(
+                    "{}: restored {} records that were unreadable in one of the two copies. Check this machine's disk",
+                    where,
+                    restored);
         }
     }
 

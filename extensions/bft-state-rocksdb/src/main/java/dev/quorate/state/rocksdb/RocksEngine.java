@@ -95,7 +95,10 @@ final class RocksEngine implements StateEngine {
             if (!Database.isDamage(e)) {
                 throw e;
             }
-            LOG.warn("{} is corrupt ({}), and was set aside. The map will be rebuilt", current, e.getMessage());
+            LOG.warn(
+                    "{} is corrupt ({}), and was set aside. The map will be rebuilt. Check this machine's disk",
+                    current,
+                    e.getMessage());
             moveAside();
         }
         PrivateFiles.syncDirectory(directory); // The last process may have ended just after a rename.
