@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
 class MonitoringFilesTest {
     private static final String GUIDE = "docs/operate/monitoring.md";
-    private static final String INCIDENTS = "docs/operate/troubleshooting.md";
     private static final String ALERTS = "starter/deploy/alerts.yaml";
     private static final String ALERT_TESTS = "starter/deploy/alerts-test.yaml";
     private static final String GRAFANA = "starter/deploy/grafana.json";
@@ -109,7 +108,7 @@ class MonitoringFilesTest {
 
     @Test
     void theGuideListsAllStates() {
-        assertThat(listed(INCIDENTS, "What the status shows"))
+        assertThat(listed("docs/operate/status.md", "What the status shows"))
                 .containsAll(Arrays.stream(ReplicaHealth.values())
                         .map(ReplicaHealth::label)
                         .toList());
@@ -118,7 +117,7 @@ class MonitoringFilesTest {
     @Test
     void eachAlertIsListedAndTested() {
         List<String> alerts = find("- alert: (\\w+)", Pages.text(ALERTS));
-        assertThat(listed(INCIDENTS, "An alert fires")).containsExactlyInAnyOrderElementsOf(alerts);
+        assertThat(listed("docs/operate/runbook.md", "An alert fires")).containsExactlyInAnyOrderElementsOf(alerts);
         assertThat(find("alertname=\"(\\w+)\"", Pages.text(ALERT_TESTS))).containsExactlyInAnyOrderElementsOf(alerts);
     }
 
@@ -128,7 +127,9 @@ class MonitoringFilesTest {
         for (Source source : Sources.withStarterIn("src/main/java")) {
             code.append(source.text().replaceAll("\"\\s*\\+ \"", ""));
         }
-        assertThat(listed(INCIDENTS, "A line in the log")).isNotEmpty().allMatch(warning -> code.indexOf(warning) >= 0);
+        assertThat(listed("docs/operate/logs.md", "A line in the log"))
+                .isNotEmpty()
+                .allMatch(warning -> code.indexOf(warning) >= 0);
     }
 
     @Test
