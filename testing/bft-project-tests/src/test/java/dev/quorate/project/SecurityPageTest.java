@@ -7,31 +7,39 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each promise in docs/SECURITY.md names checks that exist: invariants of the simulator, or test classes. */
+/** The audit guide names checks that exist for each security promise: invariants of the simulator, or test classes. */
 class SecurityPageTest {
-    private static final String HEADER = "| promise | also assumes | check |";
+    private final List<String> checks = rows("docs/internals/auditing.md", "| Promise | Checks |");
 
     @Test
-    void eachPromiseNamesChecksThatExist() {
-        List<String> known = knownChecks();
-        List<String> promises = promises();
+    void eachPromiseHasARowOfChecks() {
+        List<String> promises = rows("docs/reference/promises.md", "| Promise | Also assumes |").stream()
+                .map(row -> row.replaceFirst("^\\| \\*\\*(.+?)\\.\\*\\* .*", "$1"))
+                .toList();
 
-        assertThat(promises).hasSizeGreaterThan(30);
-        for (String promise : promises) {
-            String checks = promise.substring(promise.lastIndexOf("| ") + 2, promise.lastIndexOf(" |"));
-            assertThat(checks.split(", ", -1)).as(promise).isSubsetOf(known);
+        assertThat(promises).hasSizeGreaterThan(30).doesNotHaveDuplicates();
+        assertThat(checks).map(row -> row.substring(2, row.indexOf(" |"))).containsExactlyElementsOf(promises);
+    }
+
+    @Test
+    void eachRowNamesChecksThatExist() {
+        List<String> known = knownChecks();
+
+        for (String row : checks) {
+            String names = row.substring(row.lastIndexOf("| ") + 2, row.lastIndexOf(" |"));
+            assertThat(names.split(", ", -1)).as(row).isSubsetOf(known);
         }
     }
 
-    /** The rows of all tables of promises. */
-    private static List<String> promises() {
+    /** The rows of all tables with this header. */
+    private static List<String> rows(String page, String header) {
         List<String> rows = new ArrayList<>();
         boolean isInTable = false;
-        for (String line : Pages.lines("docs/SECURITY.md")) {
+        for (String line : Pages.lines(page)) {
             if (isInTable && line.startsWith("| ")) {
                 rows.add(line);
             }
-            isInTable = line.equals(HEADER) || (isInTable && !line.isEmpty());
+            isInTable = line.equals(header) || (isInTable && !line.isEmpty());
         }
         return rows;
     }
