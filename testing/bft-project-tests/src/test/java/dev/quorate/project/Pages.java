@@ -24,6 +24,7 @@ final class Pages {
                         "CONTRIBUTING.md",
                         "starter/README.md",
                         "bft-sample-kv/README.md",
+                        "bft-benchmark/README.md",
                         "bft-simulator/src/test/scenarios.md")
                 .map(ROOT::resolve)
                 .collect(Collectors.toCollection(ArrayList::new));

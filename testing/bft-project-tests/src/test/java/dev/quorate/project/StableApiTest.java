@@ -18,7 +18,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The promise of docs/reference/api.md holds. */
+/**
+ * The promise of docs/reference/api.md holds. This compares signatures, not behaviour. A new component of a record counts as a
+ * change, because it breaks record patterns.
+ *
+ * <p>Remove a line from {@code stable.txt} only together with its upgrade step, or if the manual never showed the member. To add
+ * signatures, run this test and copy them from {@code target/stable.txt}.
+ */
 class StableApiTest {
     private static final Pattern TYPE = Pattern.compile("dev\\.quorate\\.[\\w.]+");
     private static final Path LISTS = Path.of("src/test/resources/api");
