@@ -44,7 +44,7 @@ final class FailedTimers {
         }
         if (linesLeft > 0) {
             linesLeft--;
-            log("A timer failed", timer, cause);
+            log("A timer failed", timer, cause + ". Fix its handler, or cancel it");
         }
     }
 
