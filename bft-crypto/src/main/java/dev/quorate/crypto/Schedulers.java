@@ -29,7 +29,7 @@ public final class Schedulers {
         daemons(name).newThread(task).start();
     }
 
-    static ThreadFactory daemons(String name) {
+    public static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);

@@ -36,7 +36,7 @@ final class Convergence {
 
     private final World world;
     private final SimCluster cluster;
-    private final FaultModel model;
+    private final RunPlan plan;
     private final Stepper time;
     private final TruncationChecker stores;
 
@@ -49,7 +49,7 @@ final class Convergence {
     Convergence(FaultModel model, Stepper time) {
         this.world = model.world();
         this.cluster = model.cluster();
-        this.model = model;
+        this.plan = model.plan();
         this.time = time;
         this.stores = new TruncationChecker(world.coverage().judgements());
         world.observe(stores::observe);
@@ -108,7 +108,7 @@ final class Convergence {
 
     /** A thin link may have to carry the map's largest value to each of the other replicas. */
     private long thinLinkNanos() {
-        RunPlan plan = model.plan();
+
         long bytes = (cluster.config().n() - 1L)
                 * plan.service()
                         .map()
@@ -126,9 +126,9 @@ final class Convergence {
         if (!cluster.isSettled()) {
             return false;
         }
-        List<SimReplica> reliable = model.reliableReplicas();
-        for (SimReplica replica : reliable) {
-            if (replica.executed() != reliable.get(0).executed() || isBelowStable(replica)) {
+        List<SimReplica> correct = cluster.correctReplicas();
+        for (SimReplica replica : correct) {
+            if (replica.executed() != correct.get(0).executed() || isBelowStable(replica)) {
                 return false;
             }
         }
@@ -136,14 +136,14 @@ final class Convergence {
     }
 
     /** Replicas that have diverged or were damaged repair their state, and those that have lost their store rejoin. */
-    Optional<Violation> awaitRepairs(RunPlan plan, long timeoutNanos) {
-        SequenceNumber stable = model.reliableReplicas().stream()
+    Optional<Violation> awaitRepairs(long timeoutNanos) {
+        SequenceNumber stable = cluster.correctReplicas().stream()
                 .flatMap(replica -> replica.status().stream())
                 .map(ProtocolStatus::stable)
                 .max(Comparator.naturalOrder())
                 .orElse(SequenceNumber.ZERO);
         boolean recovered = time.runUntil(
-                world.now() + timeoutNanos + nanosForRepeatedRejoin(plan),
+                world.now() + timeoutNanos + nanosForRepeatedRejoin(),
                 () -> cluster.recoveringReplicas().stream().allMatch(replica -> hasRecovered(replica, stable)));
         List<SimReplica> judged = cluster.recoveringReplicas();
         if (plan.faulty().stream().filter(faulty -> !faulty.nature().lies()).count() > judged.size()) {
@@ -154,7 +154,7 @@ final class Convergence {
     }
 
     /** What the doublings add to the wait of the replica that has lost its memory most often. */
-    private long nanosForRepeatedRejoin(RunPlan plan) {
+    private long nanosForRepeatedRejoin() {
         int doublings = Math.min(MOST_DOUBLINGS, losses.values().stream().reduce(2, Math::max) - 2);
         long idle = cluster.config().limits().period(Limit.IDLE_STATUS_INTERVAL).toNanos();
         long nanos = ((1L << doublings) - 1) * IDLE_INTERVALS_TO_REJOIN * idle;
@@ -196,7 +196,7 @@ final class Convergence {
     void sampleStatuses() {
         time.runUntil(
                 world.now() + CATCH_UP_NANOS,
-                () -> model.reliableReplicas().stream()
+                () -> cluster.correctReplicas().stream()
                         .anyMatch(replica -> !isBelowStable(replica) && replica.executed() >= farthestExecuted));
         for (SimReplica replica : cluster.correctReplicas()) {
             replica.status()
@@ -212,7 +212,7 @@ final class Convergence {
     }
 
     private LongStream positions() {
-        return model.reliableReplicas().stream().mapToLong(SimReplica::executed);
+        return cluster.correctReplicas().stream().mapToLong(SimReplica::executed);
     }
 
     /** Returns a violation of {@code liveness} that says where the replicas stand, unless the demand was met. */

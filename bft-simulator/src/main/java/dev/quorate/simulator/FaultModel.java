@@ -1,7 +1,6 @@
 package dev.quorate.simulator;
 
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.core.View;
 import dev.quorate.simulator.check.ClusterView;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Violation;
@@ -12,12 +11,10 @@ import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides whether a run is still within the faults that its cluster tolerates. */
-record FaultModel(World world, RunPlan plan, SimCluster cluster, FaultInjector injector, Set<Capability> capabilities)
-        implements ClusterView {
+record FaultModel(World world, RunPlan plan, SimCluster cluster, FaultInjector injector) implements ClusterView {
     @Override
     public ClusterConfig config() {
         return cluster.config();
@@ -61,23 +58,6 @@ record FaultModel(World world, RunPlan plan, SimCluster cluster, FaultInjector i
     }
 
     boolean canOrder() {
-        List<SimReplica> reliable = reliableReplicas();
-        boolean hasPrimary = capabilities.contains(Capability.VIEW_CHANGE)
-                || reliable.stream().anyMatch(replica -> replica.id().equals(View.ZERO.primary(config().n())));
-        return hasPrimary && reliable.size() >= config().protocol().quorum(config().n());
-    }
-
-    /** The correct replicas that can be counted on: without state transfer, not those that fell behind. */
-    List<SimReplica> reliableReplicas() {
-        List<SimReplica> correct = cluster.correctReplicas();
-        if (capabilities.contains(Capability.STATE_TRANSFER)) {
-            return correct;
-        }
-        long stable = correct.stream()
-                .flatMap(replica -> replica.status().stream())
-                .mapToLong(status -> status.stable().value())
-                .max()
-                .orElse(0);
-        return correct.stream().filter(replica -> replica.executed() >= stable).toList();
+        return correctReplicas().size() >= config().protocol().quorum(config().n());
     }
 }

@@ -111,7 +111,7 @@ final class IncidentRun {
             }
         });
         code.application().ifPresent(own -> own.start(world, plan, cluster.activeClients()));
-        new Run(world, plan, cluster, Capability.present()).execute(probesHealth, this::intervene);
+        new Run(world, plan, cluster).execute(probesHealth, this::intervene);
     }
 
     /** Returns whether this cluster goes on. */
@@ -266,7 +266,7 @@ final class IncidentRun {
             Workstation.copy(restored.folder().storeDirectory(replica.id().value()), replica.disk());
         }
         skipOutage(successor);
-        Run run = new Run(next, again, successor, Capability.present());
+        Run run = new Run(next, again, successor);
         Epoch first = restored.config().epoch();
         next.show(new Observation.CheckpointTaken(0, new ReplicaId(0), first.begin(), first.state()));
         run.execute(probesHealth);

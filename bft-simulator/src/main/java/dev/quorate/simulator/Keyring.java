@@ -9,13 +9,12 @@ import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.runtime.ReplicaUsig;
 import dev.quorate.core.storage.StoreProvider;
-import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.kernel.SeededSecureRandom;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.node.Members;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,17 +64,9 @@ final class Keyring implements CoreFactory {
     }
 
     private PublicKey add(Identity identity, Identity first) {
-        PublicKey key = publicKey(identity.key());
+        PublicKey key = Members.publicKey(scheme, identity.key());
         later.put(key, new Later(identity, first));
         return key;
-    }
-
-    private PublicKey publicKey(PrivateKey key) {
-        try {
-            return scheme.publicKey(key);
-        } catch (InvalidKeyException e) {
-            throw new IllegalStateException("the scheme made this key itself", e);
-        }
     }
 
     /** The key of an administrator. */

@@ -14,18 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** A late phase of a run: each correct replica that has missed its own removal has to find out, and stop. */
-final class RemovalPhase {
+record RemovalPhase(World world, RunPlan plan, SimCluster cluster) {
     private static final int INTERVALS_BEFORE_ASKING = 70;
-
-    private final World world;
-    private final RunPlan plan;
-    private final SimCluster cluster;
-
-    RemovalPhase(World world, RunPlan plan, SimCluster cluster) {
-        this.world = world;
-        this.plan = plan;
-        this.cluster = cluster;
-    }
 
     /** Returns what went wrong, if anything. */
     Optional<Violation> run(Stepper stepper) {

@@ -19,7 +19,6 @@ import dev.quorate.simulator.node.client.SimClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -96,12 +95,12 @@ final class Run {
      */
     private record Phase(String name, boolean isPlanned, Supplier<Optional<Violation>> demand) {}
 
-    Run(World world, RunPlan plan, SimCluster cluster, Set<Capability> capabilities) {
+    Run(World world, RunPlan plan, SimCluster cluster) {
         this.world = world;
         this.plan = plan;
         this.cluster = cluster;
         this.injector = new FaultInjector(world, cluster.everybody(), cluster::replica, cluster::setClock);
-        this.model = new FaultModel(world, plan, cluster, injector, capabilities);
+        this.model = new FaultModel(world, plan, cluster, injector);
         this.convergence = new Convergence(model, this::runUntil);
         this.backups = cluster.backupClient().map(client -> new Backups(world, cluster, client, this::runUntil));
         this.keptTenures = new TenureChecker(world, plan, model, tenures);
@@ -162,7 +161,7 @@ final class Run {
                 new Phase("liars stop", plan.hasStrategies(), this::serveWithoutLiars),
                 new Phase("timers", true, this::fireTimers),
                 new Phase("catch-up", true, () -> convergence.awaitOrRestartReplicas(timeout())),
-                new Phase("repairs", true, () -> convergence.awaitRepairs(plan, timeout())),
+                new Phase("repairs", true, () -> convergence.awaitRepairs(timeout())),
                 new Phase("watchers", true, () -> convergence.awaitWatchers(timeout())),
                 new Phase("backups", backups.isPresent(), this::takeBackups),
                 new Phase("truncation", true, convergence::awaitTruncation),

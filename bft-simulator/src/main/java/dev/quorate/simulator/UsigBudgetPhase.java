@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * A late phase of a run in which the budgets of all USIGs are spent. Calls have to wait, and the replicas have to keep their primary
  * and stay ready (docs/operate/tpm-budget.md). The cluster must be quiet before, and its liars gone.
  */
-final class UsigBudgetPhase {
+record UsigBudgetPhase(World world, SimCluster cluster, FaultInjector injector) {
     /** Longer than a short tenure, and than the grace period of a replica's health. */
     private static final long DURATION_NANOS = 15_000_000_000L;
 
@@ -33,17 +33,7 @@ final class UsigBudgetPhase {
     /** The last REJOIN of a liar may be ordered at any time until the budgets are spent. The next epoch begins within this time. */
     private static final long IN_FLIGHT_NANOS = 3_000_000_000L;
 
-    private final World world;
-    private final SimCluster cluster;
-    private final FaultInjector injector;
-
     private record Standing(View view, SequenceNumber executed, ReplicaHealth health) {}
-
-    UsigBudgetPhase(World world, SimCluster cluster, FaultInjector injector) {
-        this.world = world;
-        this.cluster = cluster;
-        this.injector = injector;
-    }
 
     /** Whether a run has this phase. */
     static boolean isIn(RunPlan plan) {

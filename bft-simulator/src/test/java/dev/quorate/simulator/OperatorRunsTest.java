@@ -45,7 +45,7 @@ final class OperatorRunsTest {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void allRemediesHoldAndRepeatExactly(Protocol protocol) {
         Simulation simulation =
-                Simulation.ofRegisters().protocol(protocol).withOperators().atNewestLevel();
+                Simulation.ofRegisters().protocol(protocol).withOperators().without(Feature.PREVIOUS_LEVEL);
         Seeds.of(simulation)
                 .maxRuns(100)
                 .reach(EnumSet.range(Situation.CALL_HALTS, Situation.CLUSTER_RESTORED)

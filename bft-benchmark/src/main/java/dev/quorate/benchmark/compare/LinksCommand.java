@@ -147,12 +147,6 @@ final class LinksCommand implements Callable<Integer> {
     @Option(names = "--without-etcd", description = "Measure only Quorate.")
     private boolean isWithoutEtcd;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    boolean help;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /** Gives two clusters equal work in short turns, so that they meet the same noise and warm up equally. */
-final class Lockstep {
+record Lockstep(Side ours, Side theirs, Load load, Consumer<String> progress) {
     /** Each look at the verdict is another chance to be wrong, so the rounds double between looks. */
     static final int FIRST_LOOK = 20;
 
@@ -40,18 +40,6 @@ final class Lockstep {
             return Verdict.of(ratio(Cost::cpuMicros), limitPercent)
                     .worse(Verdict.of(ratio(Cost::allocatedBytes), limitPercent));
         }
-    }
-
-    private final Side ours;
-    private final Side theirs;
-    private final Load load;
-    private final Consumer<String> progress;
-
-    Lockstep(Side ours, Side theirs, Load load, Consumer<String> progress) {
-        this.ours = ours;
-        this.theirs = theirs;
-        this.load = load;
-        this.progress = progress;
     }
 
     void warmUp(int rounds) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.quorate.benchmark.compare;
 
+import dev.quorate.crypto.Schedulers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -70,9 +71,7 @@ final class ShapedLinks implements AutoCloseable {
     ShapedLinks(int megabits, Duration delay) throws IOException {
         this.megabits = megabits;
         this.delayNanos = delay.toNanos();
-        Thread thread = new Thread(this::run, "shaped-links");
-        thread.setDaemon(true);
-        thread.start();
+        Schedulers.runAside("shaped-links", this::run);
     }
 
     /** What a link carries without the headers of TCP and IP. */

@@ -46,12 +46,6 @@ final class SiteReadsCommand implements Callable<Integer> {
             description = "Turns for each kind of read, after as many to warm up (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    boolean help;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         CliException.requireRange("--delay", delayMillis, 0, 200);

@@ -1,5 +1,6 @@
 package dev.quorate.benchmark.tpcc;
 
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.io.IOException;
@@ -12,9 +13,7 @@ public final class TpccReplica {
     private TpccReplica() {}
 
     public static void main(String[] args) {
-        Thread orphaned = new Thread(TpccReplica::haltAtEndOfInput, "end-of-input");
-        orphaned.setDaemon(true);
-        orphaned.start();
+        Schedulers.runAside("end-of-input", TpccReplica::haltAtEndOfInput);
         String[] others = Stream.of(args)
                 .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
                 .toArray(String[]::new);

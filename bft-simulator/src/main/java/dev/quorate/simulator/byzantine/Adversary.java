@@ -184,6 +184,10 @@ public final class Adversary implements Forger {
         return others().stream().map(peer -> Outgoing.of(peer, message)).toList();
     }
 
+    <M extends Message> Verified<M> seal(M message) {
+        return sealer.seal(message);
+    }
+
     /** Another batch at the place of a proposal. */
     Verified<PrePrepare> proposeInstead(PrePrepare proposal, Batch batch) {
         return sealer.seal(

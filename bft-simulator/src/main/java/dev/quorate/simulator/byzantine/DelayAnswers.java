@@ -5,17 +5,12 @@ import dev.quorate.core.message.Committed;
 import dev.quorate.core.message.Reply;
 import java.util.List;
 
-/** Withholds or delays only the answers to probes and reservations, so that its links seem full. */
-final class DelayAnswers implements Behaviour {
-    private final double shareWithheld;
-    private final int timeouts;
-
-    /** @param timeouts the longest delay, in view timeouts */
-    DelayAnswers(double shareWithheld, int timeouts) {
-        this.shareWithheld = shareWithheld;
-        this.timeouts = timeouts;
-    }
-
+/**
+ * Withholds or delays only the answers to probes and reservations, so that its links seem full.
+ *
+ * @param timeouts the longest delay, in view timeouts
+ */
+record DelayAnswers(double shareWithheld, int timeouts) implements Behaviour {
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
         boolean isAnswer = original.as(Committed.class)

@@ -33,8 +33,8 @@ final class Equivocate implements Behaviour {
 
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
-        Optional<PrePrepare> proposal = original.as(PrePrepare.class);
-        if (proposal.isEmpty() || !proposal.get().replica().equals(adversary.self())) {
+        Optional<PrePrepare> proposal = original.own(PrePrepare.class, adversary);
+        if (proposal.isEmpty()) {
             return List.of(original);
         }
         Verified<PrePrepare> variant = variants.computeIfAbsent(
@@ -44,9 +44,8 @@ final class Equivocate implements Behaviour {
             return List.of(original);
         }
         PrePrepare other = variant.message();
-        Verified<Commit> commit = adversary
-                .sealer()
-                .seal(new Commit(adversary.self(), other.view(), other.sequenceNumber(), other.digest()));
+        Verified<Commit> commit =
+                adversary.seal(new Commit(adversary.self(), other.view(), other.sequenceNumber(), other.digest()));
         return List.of(original.saying(variant), original.saying(commit));
     }
 

@@ -151,7 +151,7 @@ public final class HidePadding implements Behaviour {
         if (before == Before.VOTES) {
             boolean resigns = adversary.isPrimary() && view.number() == paddedFor;
             return resigns
-                    ? adversary.toOthers(adversary.sealer().seal(new ReqViewChange(adversary.self(), view.next())))
+                    ? adversary.toOthers(adversary.seal(new ReqViewChange(adversary.self(), view.next())))
                     : List.of();
         }
         int tenure = view.number() < adversary.config().f() ? Tenures.SHORT_TIMEOUTS : Tenures.LONG_TIMEOUTS;

@@ -84,7 +84,7 @@ final class KeepStarts implements Behaviour {
                 .sorted(Comparator.comparing(vote -> vote.message().replica()))
                 .toList();
         votes.headMap(truth.sequenceNumber(), true).clear();
-        return List.of(adversary.sealer().seal(new Stable(adversary.self(), new StableCertificate(quorum))));
+        return List.of(adversary.seal(new Stable(adversary.self(), new StableCertificate(quorum))));
     }
 
     private Verified<Checkpoint> lie(Checkpoint truth, Adversary adversary) {
@@ -94,7 +94,7 @@ final class KeepStarts implements Behaviour {
                 starts.set(replica, StreamPosition.FIRST);
             }
         }
-        return adversary.sealer().seal(new Checkpoint(adversary.self(), truth.sequenceNumber(), truth.root(), starts));
+        return adversary.seal(new Checkpoint(adversary.self(), truth.sequenceNumber(), truth.root(), starts));
     }
 
     private boolean keeps(ReplicaId replica, Adversary adversary) {

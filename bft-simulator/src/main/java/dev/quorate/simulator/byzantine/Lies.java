@@ -42,9 +42,8 @@ final class Lies {
             }
             Result wrong = Mutations.wrong(reply.get().answer(), adversary.random());
             View view = Mutations.near(reply.get().view(), adversary.random());
-            return List.of(original.saying(adversary
-                    .sealer()
-                    .seal(new Reply(adversary.self(), view, reply.get().request(), wrong))));
+            return List.of(original.saying(
+                    adversary.seal(new Reply(adversary.self(), view, reply.get().request(), wrong))));
         }
 
         @Override
@@ -56,23 +55,16 @@ final class Lies {
             RequestId id = request.id();
             Result made = Mutations.wrong(Result.error(Result.Outcome.SERVICE_FAILED), adversary.random());
             Reply reply = new Reply(adversary.self(), View.ZERO, id, made);
-            return List.of(Outgoing.of(
-                    new Peer.OfClient(id.client()), adversary.sealer().seal(reply)));
+            return List.of(Outgoing.of(new Peer.OfClient(id.client()), adversary.seal(reply)));
         }
     }
 
     /** Roots that nobody has; the same one to all, or another one to each. */
-    static final class InCheckpoints implements Behaviour {
-        private final boolean sameToAll;
-
-        InCheckpoints(boolean sameToAll) {
-            this.sameToAll = sameToAll;
-        }
-
+    record InCheckpoints(boolean sameToAll) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            Optional<Checkpoint> checkpoint = original.as(Checkpoint.class);
-            if (checkpoint.isEmpty() || !checkpoint.get().replica().equals(adversary.self())) {
+            Optional<Checkpoint> checkpoint = original.own(Checkpoint.class, adversary);
+            if (checkpoint.isEmpty()) {
                 return List.of(original);
             }
             Digest root =
@@ -82,7 +74,7 @@ final class Lies {
                     checkpoint.get().sequenceNumber(),
                     root,
                     checkpoint.get().streams());
-            return List.of(original.saying(adversary.sealer().seal(lie)));
+            return List.of(original.saying(adversary.seal(lie)));
         }
 
         @Override
@@ -96,32 +88,19 @@ final class Lies {
             long base = Math.min(checkpoint.sequenceNumber().value(), Long.MAX_VALUE / 2);
             SequenceNumber ahead =
                     new SequenceNumber(base + interval * adversary.random().between(1, 4));
-            Verified<Checkpoint> lie = adversary
-                    .sealer()
-                    .seal(new Checkpoint(adversary.self(), ahead, checkpoint.root(), checkpoint.streams()));
-            List<Outgoing> toAll = new ArrayList<>();
-            adversary.others().forEach(other -> toAll.add(Outgoing.of(other, lie)));
-            return toAll;
+            return adversary.toOthers(
+                    adversary.seal(new Checkpoint(adversary.self(), ahead, checkpoint.root(), checkpoint.streams())));
         }
     }
 
     /**
      * T4: gives parts of states that nobody has, or nothing. All that lie like this say the same, so that they confirm
      * each other. It also forges the batches that a peer fetches.
+     *
+     * @param isSilent gives nothing at all
+     * @param sparesManifest tells the truth about which chunks there are, and lies in these
      */
-    static final class InState implements Behaviour {
-        private final boolean isSilent;
-        private final boolean sparesManifest;
-
-        /**
-         * @param isSilent gives nothing at all
-         * @param sparesManifest tells the truth about which chunks there are, and lies in these
-         */
-        InState(boolean isSilent, boolean sparesManifest) {
-            this.isSilent = isSilent;
-            this.sparesManifest = sparesManifest;
-        }
-
+    record InState(boolean isSilent, boolean sparesManifest) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             Optional<BatchBody> body = original.as(BatchBody.class);
@@ -147,9 +126,7 @@ final class Lies {
             if (part.isEmpty() || (sparesManifest && part.get().part() == 0)) {
                 return List.of(original);
             }
-            return isSilent
-                    ? List.of()
-                    : List.of(original.saying(adversary.sealer().seal(forge(part.get(), adversary.self()))));
+            return isSilent ? List.of() : List.of(original.saying(adversary.seal(forge(part.get(), adversary.self()))));
         }
 
         /** A null batch, once under the wanted digest and once under its own. */
@@ -160,7 +137,7 @@ final class Lies {
                             new Batch(
                                     other.ofReplica(), other.requests(), other.values(), other.encoded(), wanted, true),
                             other)
-                    .map(batch -> original.saying(adversary.sealer().seal(new BatchBody(adversary.self(), at, batch))));
+                    .map(batch -> original.saying(adversary.seal(new BatchBody(adversary.self(), at, batch))));
         }
 
         private static StatePart forge(StatePart part, ReplicaId self) {
@@ -210,7 +187,7 @@ final class Lies {
             List<Outgoing> toAll = new ArrayList<>();
             for (Peer other : adversary.others()) {
                 for (int i = 0; i < 3; i++) {
-                    toAll.add(Outgoing.of(other, i == 0 ? adversary.sealer().seal(zero) : lie(zero, adversary)));
+                    toAll.add(Outgoing.of(other, i == 0 ? adversary.seal(zero) : lie(zero, adversary)));
                 }
             }
             return toAll;
@@ -218,14 +195,12 @@ final class Lies {
 
         private static Verified<Status> lie(Status truth, Adversary adversary) {
             Randomness random = adversary.random();
-            return adversary
-                    .sealer()
-                    .seal(new Status(
-                            adversary.self(),
-                            Mutations.near(truth.view(), random),
-                            random.chance(0.5),
-                            Mutations.near(truth.stable(), random),
-                            Mutations.near(truth.executed(), random)));
+            return adversary.seal(new Status(
+                    adversary.self(),
+                    Mutations.near(truth.view(), random),
+                    random.chance(0.5),
+                    Mutations.near(truth.stable(), random),
+                    Mutations.near(truth.executed(), random)));
         }
     }
 }

@@ -47,36 +47,23 @@ final class Meddling {
     }
 
     /** Says everything, but late. */
-    static final class Delay implements Behaviour {
-        private final long maxNanos;
-
-        Delay(long maxNanos) {
-            this.maxNanos = maxNanos;
-        }
-
+    record Delay(long maxNanos) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             return List.of(original.later(adversary.random().between(0, maxNanos)));
         }
     }
 
-    /** P6: as a primary, proposes so late that its backups nearly time out. */
-    static final class Dawdle implements Behaviour {
-        private final double share;
-
-        /** Proposes after this share of the time that a request may take. */
-        Dawdle(double share) {
-            this.share = share;
-        }
-
+    /**
+     * P6: as a primary, proposes so late that its backups nearly time out.
+     *
+     * @param share it proposes after this share of the time that a request may take
+     */
+    record Dawdle(double share) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            boolean isProposal = original.as(PrePrepare.class)
-                            .filter(p -> p.replica().equals(adversary.self()))
-                            .isPresent()
-                    || original.as(MinPrepare.class)
-                            .filter(p -> p.replica().equals(adversary.self()))
-                            .isPresent();
+            boolean isProposal = original.own(PrePrepare.class, adversary).isPresent()
+                    || original.own(MinPrepare.class, adversary).isPresent();
             long timeout =
                     adversary.config().limits().period(Limit.VIEW_TIMEOUT).toNanos();
             return List.of(isProposal ? original.later((long) (share * timeout)) : original);
@@ -84,13 +71,7 @@ final class Meddling {
     }
 
     /** Says everything several times. */
-    static final class Repeat implements Behaviour {
-        private final int times;
-
-        Repeat(int times) {
-            this.times = times;
-        }
-
+    record Repeat(int times) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             List<Outgoing> copies = new ArrayList<>();
@@ -118,13 +99,7 @@ final class Meddling {
     }
 
     /** Damages bytes. */
-    static final class Corrupt implements Behaviour {
-        private final double share;
-
-        Corrupt(double share) {
-            this.share = share;
-        }
-
+    record Corrupt(double share) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             if (!adversary.random().chance(share)) {
@@ -180,9 +155,7 @@ final class Meddling {
                 View view = Mutations.near(View.ZERO, adversary.random());
                 SequenceNumber at = new SequenceNumber(adversary.random().skewed(1, Long.MAX_VALUE / 2));
                 Message vote = isMinBft ? proposal(view, at, adversary) : vote(view, at, adversary);
-                flood.add(Outgoing.of(
-                        adversary.random().pick(adversary.others()),
-                        adversary.sealer().seal(vote)));
+                flood.add(Outgoing.of(adversary.random().pick(adversary.others()), adversary.seal(vote)));
             }
             return flood;
         }

@@ -41,7 +41,7 @@ final class NodeLies implements Behaviour {
         } else if (random.chance(0.2)) {
             return List.of(original.later(random.skewed(1_000_000, MAX_DELAY_NANOS)));
         }
-        Outgoing lie = original.saying(adversary.sealer().seal(answer(part.get(), adversary.self(), random)));
+        Outgoing lie = original.saying(adversary.seal(answer(part.get(), adversary.self(), random)));
         return random.chance(0.7) ? List.of(lie) : List.of(lie, original);
     }
 
@@ -82,8 +82,8 @@ final class NodeLies implements Behaviour {
         Randomness random = adversary.random();
         FetchState like = seen.orElseGet(
                 () -> new FetchState(adversary.self(), SequenceNumber.ZERO, 0, List.of(invented(1, random))));
-        return List.of(Outgoing.of(
-                random.pick(adversary.others()), adversary.sealer().seal(request(like, adversary.self(), random))));
+        return List.of(
+                Outgoing.of(random.pick(adversary.others()), adversary.seal(request(like, adversary.self(), random))));
     }
 
     /** A request like a true one: for its nodes again, for one of them many times, or for nodes that nobody has. */

@@ -36,7 +36,7 @@ final class OldUsig implements Behaviour {
     private List<Outgoing> again(Outgoing original, Message message, Adversary former) {
         List<Outgoing> all = new ArrayList<>();
         if (former.random().chance(0.5)) {
-            all.addAll(UsigLies.toSome(former.sealer().seal(message), former));
+            all.addAll(UsigLies.toSome(former.seal(message), former));
         }
         for (Behaviour lie : lies) {
             all.addAll(lie.send(original, former));

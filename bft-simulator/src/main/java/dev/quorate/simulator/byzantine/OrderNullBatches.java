@@ -117,7 +117,6 @@ final class OrderNullBatches implements Behaviour {
     }
 
     private List<Outgoing> toAll(Message message) {
-        return owner.toOthers(
-                inEveryTurn ? owner.insert(message) : owner.sealer().seal(message));
+        return owner.toOthers(inEveryTurn ? owner.insert(message) : owner.seal(message));
     }
 }

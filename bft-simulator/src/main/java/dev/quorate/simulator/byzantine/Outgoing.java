@@ -1,6 +1,7 @@
 package dev.quorate.simulator.byzantine;
 
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -35,5 +36,10 @@ public record Outgoing(Peer to, Optional<Verified<? extends Message>> message, B
     /** The message, if it is one of this type. */
     public <M extends Message> Optional<M> as(Class<M> type) {
         return message.map(Verified::message).filter(type::isInstance).map(type::cast);
+    }
+
+    /** The message, if it is of this type and in the adversary's name. */
+    <M extends ReplicaMessage> Optional<M> own(Class<M> type, Adversary adversary) {
+        return as(type).filter(said -> said.replica().equals(adversary.self()));
     }
 }

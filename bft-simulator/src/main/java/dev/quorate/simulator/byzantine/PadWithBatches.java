@@ -75,9 +75,8 @@ public final class PadWithBatches implements Behaviour {
         long now = adversary.nowNanos();
         if (now >= checkpointAtNanos) {
             checkpointAtNanos = now + CHECKPOINT_NANOS;
-            return adversary.toOthers(adversary
-                    .sealer()
-                    .seal(new ReqCheckpoint(adversary.self(), status.executed().next())));
+            return adversary.toOthers(adversary.seal(
+                    new ReqCheckpoint(adversary.self(), status.executed().next())));
         } else if (now >= batchAtNanos) {
             batchAtNanos = now + BATCH_NANOS;
             return List.of(Outgoing.of(confidant, adversary.insert(padding(status, adversary))));

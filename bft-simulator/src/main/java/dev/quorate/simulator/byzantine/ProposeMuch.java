@@ -25,8 +25,7 @@ public final class ProposeMuch implements Behaviour {
 
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
-        Optional<PrePrepare> proposal =
-                original.as(PrePrepare.class).filter(p -> p.replica().equals(adversary.self()));
+        Optional<PrePrepare> proposal = original.own(PrePrepare.class, adversary);
         if (proposal.isEmpty()) {
             return List.of(original);
         }

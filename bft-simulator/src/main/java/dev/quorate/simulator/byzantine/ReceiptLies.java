@@ -25,8 +25,8 @@ final class ReceiptLies implements Behaviour {
                                 Result.ok(flipped(
                                         offer.result().value(),
                                         adversary.random().below(1 << 20))))));
-        return List.of(lie.map(message -> original.saying(adversary.sealer().seal(message)))
-                .orElse(original));
+        return List.of(
+                lie.map(message -> original.saying(adversary.seal(message))).orElse(original));
     }
 
     private static Reply lie(Reply truth, Adversary adversary) {

@@ -57,15 +57,12 @@ final class Refusals {
         }
     }
 
-    /** MinBFT: never shows one message of its stream to anybody, so that all later ones wait behind a gap. */
-    static final class LeaveGap implements Behaviour {
-        private final long counter;
-
-        /** @param counter of the hidden message, in each generation of its USIG */
-        LeaveGap(long counter) {
-            this.counter = counter;
-        }
-
+    /**
+     * MinBFT: never shows one message of its stream to anybody, so that all later ones wait behind a gap.
+     *
+     * @param counter of the hidden message, in each generation of its USIG
+     */
+    record LeaveGap(long counter) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             boolean hides = original.message()

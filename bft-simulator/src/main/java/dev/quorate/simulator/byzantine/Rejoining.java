@@ -62,7 +62,7 @@ final class Rejoining implements Behaviour {
         if (!adversary.equals(current) || !isMember || (isPrimary && !alsoAsPrimary)) {
             return List.of();
         }
-        Verified<Rejoin> rejoin = adversary.sealer().seal(rejoin(adversary));
+        Verified<Rejoin> rejoin = adversary.seal(rejoin(adversary));
         unheard = Optional.of(rejoin);
         return adversary.toOthers(rejoin);
     }

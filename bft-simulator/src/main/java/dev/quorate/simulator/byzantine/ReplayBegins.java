@@ -31,9 +31,7 @@ final class ReplayBegins implements Behaviour {
         if (message.message() instanceof MinBegin begin && begins.size() < KEPT) {
             begins.computeIfAbsent(
                     begin.beginning().view(),
-                    view -> adversary
-                            .sealer()
-                            .seal(new MinBegin(adversary.self(), begin.beginning(), begin.accepts())));
+                    view -> adversary.seal(new MinBegin(adversary.self(), begin.beginning(), begin.accepts())));
         }
         return List.of();
     }
@@ -48,10 +46,8 @@ final class ReplayBegins implements Behaviour {
         adversary
                 .status()
                 .filter(now -> !begins.containsKey(now.view()))
-                .ifPresent(now -> all.add(adversary
-                        .sealer()
-                        .seal(new MinStatus(
-                                adversary.self(), now.view(), true, now.stable(), now.executed(), nothing))));
+                .ifPresent(now -> all.add(adversary.seal(
+                        new MinStatus(adversary.self(), now.view(), true, now.stable(), now.executed(), nothing))));
         return all.stream()
                 .flatMap(message -> adversary.toOthers(message).stream())
                 .toList();

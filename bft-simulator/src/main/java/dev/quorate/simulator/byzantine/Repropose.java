@@ -39,8 +39,7 @@ final class Repropose implements Behaviour {
 
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
-        Optional<PrePrepare> ofPbft =
-                original.as(PrePrepare.class).filter(p -> p.replica().equals(adversary.self()));
+        Optional<PrePrepare> ofPbft = original.own(PrePrepare.class, adversary);
         Optional<MinPrepare> ofMinBft =
                 original.as(MinPrepare.class).filter(p -> p.replica().equals(adversary.self()) && hasNext(p));
         if (ofPbft.isEmpty() && ofMinBft.isEmpty()) {
@@ -75,15 +74,13 @@ final class Repropose implements Behaviour {
             return Optional.empty();
         }
         Batch batch = batch(proposal.batch(), adversary);
-        return Optional.of(adversary
-                .sealer()
-                .seal(new MinPrepare(
-                        adversary.self(),
-                        proposal.view(),
-                        proposal.sequenceNumber().next(),
-                        batch.digest(),
-                        proposal.newView(),
-                        Optional.of(batch))));
+        return Optional.of(adversary.seal(new MinPrepare(
+                adversary.self(),
+                proposal.view(),
+                proposal.sequenceNumber().next(),
+                batch.digest(),
+                proposal.newView(),
+                Optional.of(batch))));
     }
 
     private Batch batch(Optional<Batch> proposed, Adversary adversary) {

@@ -36,17 +36,12 @@ public final class Slowdowns {
         }
     }
 
-    /** As the primary, takes up each request late. */
-    public static final class DelayRequests implements Behaviour {
-        private final Limit limit;
-        private final double share;
-
-        /** The delay is this share of the time that the limit sets. */
-        public DelayRequests(Limit limit, double share) {
-            this.limit = limit;
-            this.share = share;
-        }
-
+    /**
+     * As the primary, takes up each request late.
+     *
+     * @param share the delay, as a share of the time that the limit sets
+     */
+    public record DelayRequests(Limit limit, double share) implements Behaviour {
         @Override
         public OptionalLong delayNanos(Verified<? extends Message> message, Peer from, Adversary adversary) {
             return message.message() instanceof Request && adversary.isPrimary()
@@ -86,15 +81,12 @@ public final class Slowdowns {
         }
     }
 
-    /** Stays connected, but sends nothing from some time on. */
-    static final class FallSilent implements Behaviour {
-        private final int timeouts;
-
-        /** @param timeouts after how many view timeouts of the run */
-        FallSilent(int timeouts) {
-            this.timeouts = timeouts;
-        }
-
+    /**
+     * Stays connected, but sends nothing from some time on.
+     *
+     * @param timeouts after how many view timeouts of the run
+     */
+    record FallSilent(int timeouts) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             return adversary.nowNanos() < nanos(adversary, Limit.VIEW_TIMEOUT, timeouts)
@@ -109,7 +101,7 @@ public final class Slowdowns {
         public List<Outgoing> idle(Adversary adversary) {
             return adversary.status().stream()
                     .flatMap(status -> questions(status, adversary).stream())
-                    .map(question -> adversary.sealer().seal(question))
+                    .map(question -> adversary.seal(question))
                     .flatMap(question -> adversary.toOthers(question).stream())
                     .toList();
         }

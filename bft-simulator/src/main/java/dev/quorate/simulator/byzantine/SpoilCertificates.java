@@ -30,10 +30,9 @@ final class SpoilCertificates implements Behaviour {
         if (original.as(Checkpoint.class).isPresent()) {
             return List.of();
         }
-        return original.as(ReplicaMessage.class)
-                .filter(message -> message.replica().equals(adversary.self()))
+        return original.own(ReplicaMessage.class, adversary)
                 .flatMap(message -> spoiled(message, adversary))
-                .map(copy -> List.of(original.saying(adversary.sealer().seal(copy)), original))
+                .map(copy -> List.of(original.saying(adversary.seal(copy)), original))
                 .orElse(List.of(original));
     }
 
@@ -72,7 +71,7 @@ final class SpoilCertificates implements Behaviour {
                 .filter(vote -> !vote.message().replica().equals(adversary.self()))
                 .limit(votes.size() - 1);
         return Optional.of(new StableCertificate(
-                Stream.concat(others, Stream.of(adversary.sealer().seal(odd).signed()))
+                Stream.concat(others, Stream.of(adversary.seal(odd).signed()))
                         .sorted(Comparator.comparing(vote -> vote.message().replica()))
                         .toList()));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Offers large answers, and then wastes the time of the clients that fetch them. */
-public final class SpoilParts implements Behaviour {
+public record SpoilParts(Way way) implements Behaviour {
     /** What becomes of the parts. */
     public enum Way {
         WITHHOLDS,
@@ -15,12 +15,6 @@ public final class SpoilParts implements Behaviour {
         WITHHOLDS_LAST,
         STARTS_OVER,
         CORRUPTS_LAST
-    }
-
-    private final Way way;
-
-    public SpoilParts(Way way) {
-        this.way = way;
     }
 
     @Override
@@ -45,11 +39,10 @@ public final class SpoilParts implements Behaviour {
                         ? Stream.of(
                                         AnswerPart.withdrawal(part.replica(), part.answer()),
                                         AnswerPart.offer(part.replica(), part.answer()))
-                                .map(lie -> original.saying(adversary.sealer().seal(lie)))
+                                .map(lie -> original.saying(adversary.seal(lie)))
                                 .toList()
                         : List.of(original);
-            case CORRUPTS_LAST ->
-                List.of(isLast ? original.saying(adversary.sealer().seal(corrupted(part))) : original);
+            case CORRUPTS_LAST -> List.of(isLast ? original.saying(adversary.seal(corrupted(part))) : original);
         };
     }
 

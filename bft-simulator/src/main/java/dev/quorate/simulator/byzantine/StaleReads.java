@@ -38,6 +38,6 @@ public final class StaleReads implements Behaviour {
         ReadReply lie = adversary.random().chance(0.5)
                 ? new ReadReply(adversary.self(), truth.get().read(), stamp.stamp(), result.answer())
                 : new ReadReply(adversary.self(), truth.get().read(), stamp.stamp(), Answer.whole(made));
-        return List.of(original.saying(adversary.sealer().seal(lie)));
+        return List.of(original.saying(adversary.seal(lie)));
     }
 }

@@ -83,8 +83,7 @@ final class StreamLies {
 
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            Optional<Checkpoint> own =
-                    original.as(Checkpoint.class).filter(c -> c.replica().equals(adversary.self()));
+            Optional<Checkpoint> own = original.own(Checkpoint.class, adversary);
             boolean tellsTheTruth = own.isEmpty()
                     || switch (wrong) {
                         case ANY -> adversary.random().chance(0.3);
@@ -105,9 +104,7 @@ final class StreamLies {
             for (int i = 0; i < truth.streams().size(); i++) {
                 positions.add(lie(kind, new ReplicaId(i), truth.streams().get(i), adversary.random()));
             }
-            return adversary
-                    .sealer()
-                    .seal(new Checkpoint(adversary.self(), truth.sequenceNumber(), truth.root(), positions));
+            return adversary.seal(new Checkpoint(adversary.self(), truth.sequenceNumber(), truth.root(), positions));
         }
 
         private StreamPosition lie(int kind, ReplicaId of, StreamPosition truth, Randomness random) {
@@ -161,8 +158,7 @@ final class StreamLies {
             List<Signed<Checkpoint>> chosen =
                     new ArrayList<>(random.shuffled(others).subList(0, needed));
             chosen.sort(Comparator.comparing(signed -> signed.message().replica()));
-            Verified<Stable> stable =
-                    adversary.sealer().seal(new Stable(adversary.self(), new StableCertificate(chosen)));
+            Verified<Stable> stable = adversary.seal(new Stable(adversary.self(), new StableCertificate(chosen)));
             return List.of(Outgoing.of(random.pick(adversary.others()), stable));
         }
     }
@@ -188,10 +184,8 @@ final class StreamLies {
                 handled.add(random.chance(0.3) ? 0 : random.skewed(1, random.chance(0.5) ? 1_000 : Long.MAX_VALUE / 2));
             }
             SequenceNumber executed = new SequenceNumber(Math.max(0, known.value() + random.between(-20, 20)));
-            return adversary
-                    .sealer()
-                    .seal(new MinStatus(
-                            adversary.self(), view, random.chance(0.5), SequenceNumber.ZERO, executed, handled));
+            return adversary.seal(
+                    new MinStatus(adversary.self(), view, random.chance(0.5), SequenceNumber.ZERO, executed, handled));
         }
 
         @Override
@@ -203,7 +197,7 @@ final class StreamLies {
                 for (int i = 0; i < 3; i++) {
                     ReplicaId of = new ReplicaId(random.below(adversary.config().n()));
                     long from = random.chance(0.5) ? 1 : random.skewed(1, 500);
-                    all.add(Outgoing.of(other, adversary.sealer().seal(new FetchLog(adversary.self(), of, from))));
+                    all.add(Outgoing.of(other, adversary.seal(new FetchLog(adversary.self(), of, from))));
                 }
             }
             return all;

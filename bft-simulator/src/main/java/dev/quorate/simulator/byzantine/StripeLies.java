@@ -46,13 +46,7 @@ final class StripeLies {
     }
 
     /** Codes the proposal that the earlier behaviours have left for each backup, so an equivocator mixes stripes of two proposals. */
-    static final class BadCoder implements Behaviour {
-        private final double shareSpoiled;
-
-        BadCoder(double shareSpoiled) {
-            this.shareSpoiled = shareSpoiled;
-        }
-
+    record BadCoder(double shareSpoiled) implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
             List<Verified<Stripe>> stripes = original.message()
@@ -78,16 +72,11 @@ final class StripeLies {
             Randomness random = adversary.random();
             Stripe stripe = right.message();
             int bytes = stripe.proposalBytes();
-            Verified<Stripe> wrong = adversary
-                    .sealer()
-                    .seal(random.pick(List.of(
-                            with(stripe, bytes, random.pick(all).message().data()),
-                            with(stripe, bytes, zeros(bytes / 2, adversary.config())),
-                            with(stripe, 2 * bytes, zeros(2 * bytes, adversary.config())),
-                            with(
-                                    stripe,
-                                    random.pick(List.of(bytes - 1, bytes + 1, Integer.MAX_VALUE)),
-                                    stripe.data()))));
+            Verified<Stripe> wrong = adversary.seal(random.pick(List.of(
+                    with(stripe, bytes, random.pick(all).message().data()),
+                    with(stripe, bytes, zeros(bytes / 2, adversary.config())),
+                    with(stripe, 2 * bytes, zeros(2 * bytes, adversary.config())),
+                    with(stripe, random.pick(List.of(bytes - 1, bytes + 1, Integer.MAX_VALUE)), stripe.data()))));
             return random.pick(
                     List.of(List.of(wrong), List.of(wrong, right), List.of(right, wrong), random.some(all, 0.5)));
         }
@@ -127,8 +116,7 @@ final class StripeLies {
                 for (int i = 1; i <= count; i++) {
                     SequenceNumber at = new SequenceNumber(status.ordered().value() + (long) bursts * count + i);
                     Stripe stripe = new Stripe(adversary.self(), view, at, bytes, 0, zeros(bytes, config));
-                    flood.add(Outgoing.of(
-                            relayOf(stripe, adversary), adversary.sealer().seal(stripe)));
+                    flood.add(Outgoing.of(relayOf(stripe, adversary), adversary.seal(stripe)));
                 }
                 bursts++;
             }

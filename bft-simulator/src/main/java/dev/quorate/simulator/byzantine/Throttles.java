@@ -109,7 +109,7 @@ public final class Throttles {
                                     own.stable(),
                                     behind(own.executed()),
                                     own.handled())))
-                    .map(lie -> List.of(original.saying(adversary.sealer().seal(lie))))
+                    .map(lie -> List.of(original.saying(adversary.seal(lie))))
                     .orElse(List.of(original));
         }
 
@@ -135,7 +135,7 @@ public final class Throttles {
                     .filter(status -> adversary.isPrimary())
                     .map(status ->
                             new ReqViewChange(adversary.self(), status.view().next()))
-                    .map(wish -> adversary.toOthers(adversary.sealer().seal(wish)))
+                    .map(wish -> adversary.toOthers(adversary.seal(wish)))
                     .orElse(List.of());
         }
     }

@@ -73,7 +73,7 @@ final class UsigLies {
 
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            Optional<MinPrepare> proposal = original.as(MinPrepare.class).filter(p -> isOwn(p, adversary));
+            Optional<MinPrepare> proposal = original.own(MinPrepare.class, adversary);
             Verified<? extends Message> message = original.message().orElse(null);
             if (proposal.isEmpty()
                     || message.equals(last)
@@ -84,7 +84,7 @@ final class UsigLies {
             Randomness random = adversary.random();
             List<Outgoing> all = new ArrayList<>();
             for (int i = random.between(1, 3); i > 0; i--) {
-                all.addAll(toSome(adversary.sealer().seal(vary(proposal.get(), random)), adversary));
+                all.addAll(toSome(adversary.seal(vary(proposal.get(), random)), adversary));
             }
             if (random.chance(0.7)) {
                 all.add(random.below(all.size() + 1), original);
@@ -122,7 +122,7 @@ final class UsigLies {
             }
             vote.ifPresent(v -> remember(seen, v));
             return vote.isPresent() && adversary.random().chance(0.3)
-                    ? toSome(adversary.sealer().seal(vote.get()), adversary)
+                    ? toSome(adversary.seal(vote.get()), adversary)
                     : List.of();
         }
 
@@ -130,7 +130,7 @@ final class UsigLies {
         public List<Outgoing> idle(Adversary adversary) {
             return seen.isEmpty() || adversary.random().chance(0.7)
                     ? List.of()
-                    : toSome(adversary.sealer().seal(adversary.random().pick(seen)), adversary);
+                    : toSome(adversary.seal(adversary.random().pick(seen)), adversary);
         }
     }
 
@@ -161,11 +161,9 @@ final class UsigLies {
                     .filter(lie -> adversary.random().chance(0.5))
                     .map(lie -> {
                         Verified<MinAccept> accept =
-                                adversary.sealer().seal(new MinAccept(adversary.self(), lie.view(), lie.digest()));
+                                adversary.seal(new MinAccept(adversary.self(), lie.view(), lie.digest()));
                         MinBegin begin = new MinBegin(adversary.self(), lie, List.of(accept.signed()));
-                        return List.of(
-                                original.saying(accept),
-                                original.saying(adversary.sealer().seal(begin)));
+                        return List.of(original.saying(accept), original.saying(adversary.seal(begin)));
                     });
         }
 
@@ -199,7 +197,7 @@ final class UsigLies {
         }
 
         private static Verified<MinViewChange> sayLeft(View view, Adversary adversary) {
-            return adversary.sealer().seal(new MinViewChange(adversary.self(), view));
+            return adversary.seal(new MinViewChange(adversary.self(), view));
         }
 
         private Verified<MinNewView> begin(MinNewView truth, Adversary adversary) {
@@ -214,9 +212,7 @@ final class UsigLies {
                     .toList();
             long interval = adversary.config().limits().get(Limit.CHECKPOINT_INTERVAL);
             long low = Math.max(0, truth.low().value() + (random.chance(0.3) ? interval * random.between(-1, 1) : 0));
-            return adversary
-                    .sealer()
-                    .seal(new MinNewView(truth.replica(), truth.view(), new SequenceNumber(low), left));
+            return adversary.seal(new MinNewView(truth.replica(), truth.view(), new SequenceNumber(low), left));
         }
 
         /** Goes back to a lower view, or says again that it left. */

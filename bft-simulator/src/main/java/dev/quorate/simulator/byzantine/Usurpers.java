@@ -35,7 +35,7 @@ public final class Usurpers {
         @Override
         public List<Outgoing> received(Verified<? extends Message> message, Adversary adversary) {
             return message.message() instanceof ReqViewChange request && isOwn(request.view(), adversary)
-                    ? adversary.toOthers(adversary.sealer().seal(new ReqViewChange(adversary.self(), request.view())))
+                    ? adversary.toOthers(adversary.seal(new ReqViewChange(adversary.self(), request.view())))
                     : List.of();
         }
 

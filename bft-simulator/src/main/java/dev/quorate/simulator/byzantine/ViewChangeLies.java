@@ -16,7 +16,6 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.pbft.NewViewOutcome;
-import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
@@ -47,11 +46,11 @@ final class ViewChangeLies {
 
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
-            Optional<ViewChange> viewChange = original.as(ViewChange.class).filter(v -> isOwn(v.replica(), adversary));
+            Optional<ViewChange> viewChange = original.own(ViewChange.class, adversary);
             if (viewChange.isPresent()) {
                 return List.of(original.saying(say(viewChange.get(), original.to(), adversary)));
             }
-            Optional<NewView> newView = original.as(NewView.class).filter(v -> isOwn(v.replica(), adversary));
+            Optional<NewView> newView = original.own(NewView.class, adversary);
             if (newView.isPresent() && truth != null) {
                 begun = newView.map(NewView::view);
                 boolean lies = deceived.contains(original.to());
@@ -61,14 +60,10 @@ final class ViewChangeLies {
             return List.of(original);
         }
 
-        private static boolean isOwn(ReplicaId replica, Adversary adversary) {
-            return replica.equals(adversary.self());
-        }
-
         private Verified<ViewChange> say(ViewChange own, Peer to, Adversary adversary) {
             if (truth == null || !truth.message().equals(own)) {
-                truth = adversary.sealer().seal(own);
-                lie = adversary.sealer().seal(hide(own, adversary));
+                truth = adversary.seal(own);
+                lie = adversary.seal(hide(own, adversary));
                 deceived.clear();
                 deceived.addAll(adversary.random().some(adversary.others(), 0.5));
             }
@@ -91,10 +86,11 @@ final class ViewChangeLies {
         /** As soon as it could have begun the view in another way, it does that, too. */
         @Override
         public List<Outgoing> received(Verified<? extends Message> message, Adversary adversary) {
-            if (!(message.message() instanceof ViewChange viewChange) || isOwn(viewChange.replica(), adversary)) {
+            if (!(message.message() instanceof ViewChange viewChange)
+                    || viewChange.replica().equals(adversary.self())) {
                 return List.of();
             }
-            remember(message, viewChange);
+            seen.put(viewChange.replica(), message.as(ViewChange.class));
             if (!begun.equals(Optional.of(viewChange.view()))) {
                 return List.of();
             }
@@ -103,20 +99,12 @@ final class ViewChangeLies {
                     .toList();
         }
 
-        private void remember(Verified<? extends Message> message, ViewChange viewChange) {
-            seen.put(viewChange.replica(), message.as(ViewChange.class));
-        }
-
         /** A NEW-VIEW of some quorum, with one's own VIEW-CHANGE as it is or as it is not. */
         private Optional<Verified<NewView>> another(View view, Adversary adversary) {
             List<Verified<ViewChange>> others = seen.values().stream()
                     .filter(v -> v.message().view().equals(view))
                     .toList();
-            int needed = QuorumSystem.of(
-                                    adversary.config().protocol(),
-                                    adversary.config().n())
-                            .certificate()
-                    - 1;
+            int needed = adversary.config().protocol().quorum(adversary.config().n()) - 1;
             if (others.size() < needed || !truth.message().view().equals(view)) {
                 return Optional.empty();
             }
@@ -135,13 +123,12 @@ final class ViewChangeLies {
             for (Digest digest : outcome.digests()) {
                 at = at.next();
                 proposals.add(adversary
-                        .sealer()
                         .seal(new PrePrepare(adversary.self(), view, at, digest, Optional.empty()))
                         .signed());
             }
             List<Signed<ViewChange>> proof =
                     quorum.stream().map(Verified::signed).toList();
-            return adversary.sealer().seal(new NewView(adversary.self(), view, proof, proposals));
+            return adversary.seal(new NewView(adversary.self(), view, proof, proposals));
         }
     }
 
@@ -202,12 +189,9 @@ final class ViewChangeLies {
             Message demand = random.chance(isMinBft ? 0.95 : 0.6)
                     ? new ReqViewChange(adversary.self(), view)
                     : leave(isMinBft, view, adversary);
-            Verified<? extends Message> said = adversary.sealer().seal(demand);
-            List<Outgoing> demands = new ArrayList<>();
-            for (Peer other : random.chance(0.7) ? adversary.others() : random.some(adversary.others(), 0.5)) {
-                demands.add(Outgoing.of(other, said));
-            }
-            return demands;
+            Verified<? extends Message> said = adversary.seal(demand);
+            List<Peer> to = random.chance(0.7) ? adversary.others() : random.some(adversary.others(), 0.5);
+            return to.stream().map(other -> Outgoing.of(other, said)).toList();
         }
 
         /** In MinBFT, where it takes a counter, for the next view only: later ones would keep its stream from being handled. */

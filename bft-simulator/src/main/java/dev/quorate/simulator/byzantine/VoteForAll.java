@@ -33,9 +33,9 @@ final class VoteForAll implements Behaviour {
     private static List<Outgoing> vote(Peer to, View view, SequenceNumber at, Digest digest, Adversary adversary) {
         List<Outgoing> votes = new ArrayList<>();
         if (!view.primary(adversary.config().n()).equals(adversary.self())) {
-            votes.add(Outgoing.of(to, adversary.sealer().seal(new Prepare(adversary.self(), view, at, digest))));
+            votes.add(Outgoing.of(to, adversary.seal(new Prepare(adversary.self(), view, at, digest))));
         }
-        votes.add(Outgoing.of(to, adversary.sealer().seal(new Commit(adversary.self(), view, at, digest))));
+        votes.add(Outgoing.of(to, adversary.seal(new Commit(adversary.self(), view, at, digest))));
         return votes;
     }
 }

@@ -10,21 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Answers watches falsely: hides, invents and alters changes, claims gaps and positions, and refuses. */
-public final class WatchLies implements Behaviour {
+public record WatchLies(Randomness random) implements Behaviour {
     private static final Bytes LIE = Bytes.wrap(new byte[] {'l'});
-
-    private final Randomness random;
-
-    public WatchLies(Randomness random) {
-        this.random = random;
-    }
 
     @Override
     public List<Outgoing> send(Outgoing original, Adversary adversary) {
         return List.of(original.as(WatchReply.class)
-                .map(reply -> original.saying(adversary
-                        .sealer()
-                        .seal(new WatchReply(adversary.self(), reply.watch(), wrong(reply.content(), random)))))
+                .map(reply -> original.saying(adversary.seal(
+                        new WatchReply(adversary.self(), reply.watch(), wrong(reply.content(), random)))))
                 .orElse(original));
     }
 

@@ -2,7 +2,6 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.RequestId;
-import dev.quorate.core.message.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +79,7 @@ public final class AcknowledgedSurvivesChecker implements Checker {
 
     private Optional<Violation> completed(Observation.Completed c) {
         Optional<RequestId> request = c.request();
-        if (request.isEmpty() || !isAcknowledged(c.result())) {
+        if (request.isEmpty() || !HistoryRecorder.isKnown(c.result())) {
             return Optional.empty();
         }
         Long position = executed.get(request.get());
@@ -94,11 +93,6 @@ public final class AcknowledgedSurvivesChecker implements Checker {
                 .computeIfAbsent(position, p -> new ArrayList<>())
                 .add(new Acknowledged(request.get(), position, c.atNanos()));
         return Optional.empty();
-    }
-
-    /** A session that was evicted, and a number that is too old, say nothing about whether the request executed. */
-    private static boolean isAcknowledged(Result result) {
-        return result.outcome() != Result.Outcome.SESSION_EVICTED && result.outcome() != Result.Outcome.NUMBER_TOO_OLD;
     }
 
     @Override

@@ -9,13 +9,7 @@ import dev.quorate.core.smr.Notice;
  * Decides which of the {@linkplain Invariants invariants of every run} count as judged: those for which a correct member has taken a step
  * that could break them. A run without a view change, for example, says nothing about NEW-VIEWs.
  */
-public final class Occasions {
-    private final Judgements judgements;
-
-    public Occasions(Judgements judgements) {
-        this.judgements = judgements;
-    }
-
+public record Occasions(Judgements judgements) {
     public void observe(Observation observation) {
         if (observation instanceof Observation.Applied applied) {
             onEffect(applied.effect());

@@ -109,14 +109,6 @@ public final class SimulatedDisk implements Disk {
         losePower(false);
     }
 
-    /** The machine is shut down and started again in good order. */
-    public void restart() {
-        kill();
-        boots++;
-        names.sync();
-        names.seen().values().forEach(Content::sync);
-    }
-
     /** Everything on it is gone, as after the disk was replaced. */
     public void wipe() {
         kill();

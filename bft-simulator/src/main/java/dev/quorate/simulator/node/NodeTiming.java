@@ -25,20 +25,9 @@ public record NodeTiming(
         long callNanos) {
     private static final int STRETCH = 8;
 
-    /** With calls that take no time of their own. */
-    public NodeTiming(
-            long maxSyncNanos,
-            long maxExecutionNanos,
-            long maxSnapshotNanos,
-            long maxDrainNanos,
-            int longestRound,
-            long extraSnapshotNanos) {
-        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, longestRound, extraSnapshotNanos, 0);
-    }
-
     /** With rounds as long as in production. */
     public NodeTiming(long maxSyncNanos, long maxExecutionNanos, long maxSnapshotNanos, long maxDrainNanos) {
-        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND, 0);
+        this(maxSyncNanos, maxExecutionNanos, maxSnapshotNanos, maxDrainNanos, Host.LONGEST_ROUND, 0, 0);
     }
 
     public static NodeTiming usual() {

@@ -21,19 +21,9 @@ import java.util.function.Function;
  * Carries out a {@link Workload} at a simulated service. The simulator's clients may be few, faulty or cut off, so the service sets
  * itself up at its first operation, and a drawn call ends with the id of its client.
  */
-final class SimulatedCalls {
+record SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> workload) {
     private static final Bytes MARK = Bytes.fromHex("9d41c7e25b08f36a");
     private static final int TRAILER_BYTES = Integer.BYTES + MARK.length();
-
-    private final ObjectService service;
-    private final RestoredTwin twin;
-    private final Workload<?> workload;
-
-    SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> workload) {
-        this.service = service;
-        this.twin = twin;
-        this.workload = workload;
-    }
 
     static byte[] withClient(byte[] call, int client) {
         return ByteBuffer.allocate(call.length + TRAILER_BYTES)

@@ -1,5 +1,6 @@
 package dev.quorate.simulatedapp;
 
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.simulator.kernel.Scheduler;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,9 +54,7 @@ final class Fibers {
         Semaphore turn = new Semaphore(0);
         CompletableFuture<Void> ended = newFuture();
         alive.add(turn);
-        Thread thread = new Thread(() -> run(turn, body, ended), "simulated-fiber");
-        thread.setDaemon(true);
-        thread.start();
+        Schedulers.runAside("simulated-fiber", () -> run(turn, body, ended));
         scheduler.after(0, () -> resume(turn));
         return ended;
     }

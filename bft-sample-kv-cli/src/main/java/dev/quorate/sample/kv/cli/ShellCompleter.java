@@ -18,17 +18,9 @@ import org.jline.reader.ParsedLine;
 import picocli.CommandLine;
 
 /** Completes commands, their options, and keys that are in the store. */
-final class ShellCompleter implements Completer {
+record ShellCompleter(CommandLine commands, KvClient kv) implements Completer {
     private static final int MAX_KEYS = 50;
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-
-    private final CommandLine commands;
-    private final KvClient kv;
-
-    ShellCompleter(CommandLine commands, KvClient kv) {
-        this.commands = commands;
-        this.kv = kv;
-    }
 
     @Override
     public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {

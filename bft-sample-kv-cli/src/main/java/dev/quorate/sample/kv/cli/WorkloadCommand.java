@@ -14,7 +14,6 @@ import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Value;
-import dev.quorate.sample.kv.cli.bench.BenchLoadOptions;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.workload.Call;
@@ -87,8 +86,8 @@ final class WorkloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BenchLoadOptions.requireRange("--clients", clients, 1, Workload.MAX_CLIENTS);
-        BenchLoadOptions.requireRange("--keys", keys, 1, MAX_KEYS);
+        CliException.requireRange("--clients", clients, 1, Workload.MAX_CLIENTS);
+        CliException.requireRange("--keys", keys, 1, MAX_KEYS);
         KvFolder folder = new KvFolder(path);
         ClusterConfig config = folder.config();
         Connections.requireClients(folder, config, clients);

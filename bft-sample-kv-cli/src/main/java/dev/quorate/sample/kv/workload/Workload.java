@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.workload;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.KvOperation.CompareAndSet;
@@ -63,11 +64,7 @@ public final class Workload implements AutoCloseable {
         this.patience = patience;
         this.random = random;
         this.name = "workload-" + Long.toHexString(random.nextLong());
-        this.threads = Executors.newFixedThreadPool(clients.size(), task -> {
-            Thread thread = new Thread(task, "workload");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.threads = Executors.newFixedThreadPool(clients.size(), Schedulers.daemons("workload"));
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.Optional;
  * Entries that make a map several levels deep with few bytes: most values are so long that a leaf holds only a few. What an
  * operation writes depends on what it reads, so a wrong read changes the state's digest.
  */
-final class Ballast {
+record Ballast(int keys, int largestValueBytes) {
     static final byte PREFIX = 'b';
 
     /** Around the length from which a value is a node of its own. */
@@ -23,14 +23,6 @@ final class Ballast {
     private static final double RANGE_DELETES = 0.03;
 
     private static final int MAX_WRITES = 2;
-
-    private final int keys;
-    private final int largestValueBytes;
-
-    Ballast(int keys, int largestValueBytes) {
-        this.keys = keys;
-        this.largestValueBytes = largestValueBytes;
-    }
 
     /** Fills the map if it has no ballast, and otherwise changes some of that. */
     void change(Operation operation, StateMap state) {

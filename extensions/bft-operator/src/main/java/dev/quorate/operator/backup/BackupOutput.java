@@ -16,24 +16,13 @@ import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Where {@code backup} writes the backup, and its summary. */
-final class BackupOutput {
+/**
+ * Where {@code backup} writes the backup, and its summary.
+ *
+ * @param record gets the summary; null if that is to be printed
+ */
+record BackupOutput(CommandSpec spec, Path file, Path record) {
     private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
-
-    private final CommandSpec spec;
-    private final Path file;
-    private final Path record;
-
-    /** @param record gets the summary; null if that is to be printed */
-    BackupOutput(CommandSpec spec, Path file, Path record) {
-        this.spec = spec;
-        this.file = file;
-        this.record = record;
-    }
-
-    Path file() {
-        return file;
-    }
 
     private boolean isStandardOutput() {
         return STANDARD_OUTPUT.contains(file.toString());

@@ -25,12 +25,8 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate campaign}. */
 @Command(
         name = "campaign",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
         description =
                 "Runs the standard campaign: each seed in both protocols, with and without --changes. Some seeds also run with --application.",
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every invariant was judged and held, and every coverage mark was reached",
             "1:a run broke an invariant, an invariant was never judged, or a coverage mark was missed",
@@ -89,12 +85,7 @@ final class CampaignCommand implements Callable<Integer> {
             addParts(" --application", APPLICATION_STRIDE, Main::ofApplication);
         }
         start = System.nanoTime();
-        try {
-            jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, this::run);
-        } catch (IllegalArgumentException | IllegalStateException | ArithmeticException e) {
-            spec.commandLine().getErr().println("simulate: " + e.getMessage());
-            return ExitCode.USAGE;
-        }
+        jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, this::run);
         spec.commandLine().getErr().println();
         return summarize(spec.commandLine().getOut()) ? ExitCode.OK : ExitCode.SOFTWARE;
     }

@@ -42,12 +42,8 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate explore}. */
 @Command(
         name = "explore",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
         description =
                 "Model-checks small configurations with one Byzantine replica, for safety and for progress after each history.",
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every invariant held in every history",
             "1:a history broke an invariant",

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = Main.Version.class,
         sortOptions = false,
+        scope = CommandLine.ScopeType.INHERIT,
         subcommands = {
             CampaignCommand.class,
             ExploreCommand.class,
@@ -168,19 +169,24 @@ public final class Main implements Callable<Integer> {
     static CommandLine commandLine() {
         return new CommandLine(new Main())
                 .setExpandAtFiles(false) // The name of a file may begin with @.
+                .setExecutionExceptionHandler(Main::explain)
                 .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     }
 
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        SeedRange range = range();
-        try {
-            return run(range);
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            spec.commandLine().getErr().println("simulate: " + e.getMessage());
+    private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+        if (e instanceof IllegalArgumentException
+                || e instanceof IllegalStateException
+                || e instanceof ArithmeticException) {
+            command.getErr().println("simulate: " + e.getMessage());
             return ExitCode.USAGE;
         }
+        throw e;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        return run(range());
     }
 
     private SeedRange range() {

@@ -13,7 +13,6 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,14 +22,10 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate sites}. */
 @Command(
         name = "sites",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
         description = {
             "Measures replicas at separate sites on links of limited bandwidth, and prints a table.",
             "With --replicas or any option listed after it, it measures your deployment instead of the standard cases."
         },
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every case met its goal",
             "1:a case missed its goal",
@@ -127,18 +122,12 @@ final class SitesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try {
-            List<Setting> settings = clusters.all().stream()
-                    .map(cluster ->
-                            new Setting(cluster.protocol(), cluster.f(), seed, OptionalInt.empty(), Limits.defaults()))
-                    .toList();
-            Table table = own == null
-                    ? Table.sites(names, settings)
-                    : Table.of(own.deployment(), own.seconds, names, settings);
-            return new GoalTable(spec.commandLine(), COLUMNS).print(table, names, list, jobs);
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            spec.commandLine().getErr().println("simulate: " + e.getMessage());
-            return ExitCode.USAGE;
-        }
+        List<Setting> settings = clusters.all().stream()
+                .map(cluster ->
+                        new Setting(cluster.protocol(), cluster.f(), seed, OptionalInt.empty(), Limits.defaults()))
+                .toList();
+        Table table =
+                own == null ? Table.sites(names, settings) : Table.of(own.deployment(), own.seconds, names, settings);
+        return new GoalTable(spec.commandLine(), COLUMNS).print(table, names, list, jobs);
     }
 }

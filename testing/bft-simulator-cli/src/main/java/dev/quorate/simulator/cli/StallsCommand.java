@@ -15,11 +15,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate stalls}. */
 @Command(
         name = "stalls",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
         description = "Searches for a way in which faulty replicas can keep a call or a timer waiting for ever.",
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:the work was done under every strategy",
             "1:a strategy stalled a cluster, or made a replica fail",
@@ -65,12 +61,7 @@ final class StallsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         long start = System.nanoTime();
-        try {
-            searchAll();
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            spec.commandLine().getErr().println("simulate: " + e.getMessage());
-            return ExitCode.USAGE;
-        }
+        searchAll();
         spec.commandLine()
                 .getOut()
                 .printf(

@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,11 +23,7 @@ import picocli.CommandLine.Spec;
 /** The command {@code simulate steady}. */
 @Command(
         name = "steady",
-        mixinStandardHelpOptions = true,
-        versionProvider = Main.Version.class,
-        sortOptions = false,
         description = "Measures how much throughput correct clients keep while members misbehave, and prints a table.",
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:every case met its goal",
             "1:a case missed its goal",
@@ -89,15 +84,9 @@ final class SteadyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try {
-            return attempts == null
-                    ? new GoalTable(spec.commandLine(), COLUMNS)
-                            .print(Table.steady(cases, settings()), cases, list, jobs)
-                    : search(settings());
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            spec.commandLine().getErr().println("simulate: " + e.getMessage());
-            return ExitCode.USAGE;
-        }
+        return attempts == null
+                ? new GoalTable(spec.commandLine(), COLUMNS).print(Table.steady(cases, settings()), cases, list, jobs)
+                : search(settings());
     }
 
     private List<Setting> settings() {

@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli.bench;
 
+import dev.quorate.crypto.Schedulers;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -7,11 +8,8 @@ import java.util.concurrent.TimeUnit;
 /** This machine's time since it was made, for one load. */
 final class BenchClock implements BenchLoop.Clock, AutoCloseable {
     private final long start = System.nanoTime();
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "bench-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(1, Schedulers.daemons("bench-timer"));
 
     @Override
     public long nanos() {

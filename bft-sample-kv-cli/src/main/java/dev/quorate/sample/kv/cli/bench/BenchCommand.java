@@ -172,9 +172,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        BenchLoadOptions.requireRange("--runs", runs, 1, MAX_RUNS);
-        BenchLoadOptions.requireRange("--request", requestBytes, 0, KvLimits.MAX_VALUE_BYTES);
-        BenchLoadOptions.requireRange("--reply", replyBytes, 0, KvLimits.MAX_VALUE_BYTES);
+        CliException.requireRange("--runs", runs, 1, MAX_RUNS);
+        CliException.requireRange("--request", requestBytes, 0, KvLimits.MAX_VALUE_BYTES);
+        CliException.requireRange("--reply", replyBytes, 0, KvLimits.MAX_VALUE_BYTES);
         if (measured.isZero()) {
             throw CliException.mistake("--seconds must be greater than 0");
         }
@@ -221,7 +221,7 @@ public final class BenchCommand implements Callable<Integer> {
     private int measureLocal(Protocol chosen, Durability mode) throws IOException, InterruptedException {
         List<BenchLoad> loads = loads(Limits.defaults());
         int number = replicas == null ? ProtocolName.smallestCluster(chosen) : replicas;
-        BenchLoadOptions.requireRange("--replicas", number, 1, MAX_REPLICAS);
+        CliException.requireRange("--replicas", number, 1, MAX_REPLICAS);
         if (state.measuresRecovery()
                 && (loads.size() > 1 || mode != Durability.SYNC || number < ProtocolName.smallestCluster(chosen))) {
             throw CliException.mistake(

@@ -1,5 +1,7 @@
 package dev.quorate.sample.kv.cli.bench;
 
+import static dev.quorate.operator.cli.CliException.requireRange;
+
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.operator.cli.CliException;
@@ -10,7 +12,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** What {@code kv bench} has clients do. */
-public final class BenchLoadOptions {
+final class BenchLoadOptions {
     private static final int MAX_CLIENTS = 10_000;
     private static final int MAX_RATE = 1_000_000;
 
@@ -66,11 +68,5 @@ public final class BenchLoadOptions {
                 .sorted(Comparator.comparingInt(BenchLoad::clients)
                         .thenComparingInt(load -> load.rate().orElse(0)))
                 .toList();
-    }
-
-    public static void requireRange(String option, int value, int min, int max) {
-        if (value < min || value > max) {
-            throw CliException.mistake(option + " is " + value + ", but must be from " + min + " to " + max);
-        }
     }
 }

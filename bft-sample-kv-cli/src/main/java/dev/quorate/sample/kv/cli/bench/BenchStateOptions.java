@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli.bench;
 
-import static dev.quorate.sample.kv.cli.bench.BenchLoadOptions.requireRange;
+import static dev.quorate.operator.cli.CliException.requireRange;
 
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvLimits;

@@ -10,17 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The entry about which a {@link TamperedReplica} lies, as client 0 sees it. */
-final class Balance {
+record Balance(KvClient kv) {
     static final Bytes KEY = text("balance of alice");
 
     /** With these options, a replica tells client 0 its own answer. */
     static final List<String> REPLICA_OPTIONS = List.of("--local-reader", "0");
-
-    private final KvClient kv;
-
-    Balance(KvClient kv) {
-        this.kv = kv;
-    }
 
     static Bytes text(String text) {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));

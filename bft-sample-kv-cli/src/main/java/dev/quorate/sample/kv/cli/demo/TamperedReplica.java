@@ -5,6 +5,7 @@ import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.sample.kv.KvOperation;
 import dev.quorate.sample.kv.KvResult;
@@ -53,9 +54,7 @@ public final class TamperedReplica extends ForwardingService {
     /** Takes the arguments that {@link ReplicaProcess} gives to {@code kv}. */
     public static void main(String[] args) throws IOException {
         TamperedReplica tampered = new TamperedReplica(new KvFolder(Path.of(args[1])).store());
-        Thread orders = new Thread(tampered::obeyUntilEndOfInput, "orders");
-        orders.setDaemon(true);
-        orders.start();
+        Schedulers.runAside("orders", tampered::obeyUntilEndOfInput);
         String[] others = Stream.of(args)
                 .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
                 .toArray(String[]::new);

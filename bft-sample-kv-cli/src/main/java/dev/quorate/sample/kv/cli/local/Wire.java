@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv.cli.local;
 
+import dev.quorate.crypto.Schedulers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,7 @@ final class Wire implements Closeable {
     Wire(int target, BooleanSupplier isWhole) throws IOException {
         this.target = target;
         this.isWhole = isWhole;
-        start(this::accept);
+        Schedulers.runAside("wire", this::accept);
     }
 
     int port() {
@@ -40,7 +41,7 @@ final class Wire implements Closeable {
         try {
             while (true) {
                 Socket near = server.accept();
-                start(() -> connect(near));
+                Schedulers.runAside("wire", () -> connect(near));
             }
         } catch (IOException e) {
             // Closed.
@@ -55,7 +56,7 @@ final class Wire implements Closeable {
             sockets.add(near);
             sockets.add(far);
             check(); // Perhaps it was cut before they were known.
-            start(() -> copy(far, near));
+            Schedulers.runAside("wire", () -> copy(far, near));
             copy(near, far);
         } catch (IOException e) {
             // The replica does not run, or the connection was closed: both ends notice.
@@ -72,12 +73,6 @@ final class Wire implements Closeable {
         } catch (IOException e) {
             // One of the ends has closed.
         }
-    }
-
-    private static void start(Runnable task) {
-        Thread thread = new Thread(task, "wire");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static void closeQuietly(Socket socket) {

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Puts a cluster through the same hardships round after round. Replica 0 is never killed, so that a leak has time to show. */
-final class Soak {
+record Soak(LocalCluster cluster, KvClient kv, Progress progress) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** Together more than replicas keep for a laggard, so it has to fetch the state. */
@@ -43,16 +43,6 @@ final class Soak {
 
     /** For the checkpoint, the collector and the compaction that follow a mass deletion. */
     private static final Duration REST = Duration.ofSeconds(15);
-
-    private final LocalCluster cluster;
-    private final KvClient kv;
-    private final Progress progress;
-
-    Soak(LocalCluster cluster, KvClient kv, Progress progress) {
-        this.cluster = cluster;
-        this.kv = kv;
-        this.progress = progress;
-    }
 
     /** Returns the most that a replica takes at its end. */
     Footprint round(int number) throws IOException, InterruptedException {
