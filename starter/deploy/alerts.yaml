@@ -112,7 +112,7 @@ groups:
         expr: max by (job, instance) (increase(quorate_divergences_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The state of {{ $labels.instance }} differed from the quorum's"
+          summary: "The state of {{ $labels.instance }} differed from the quorum's in the past hour"
           description: "It repairs itself. Look for nondeterminism in the service, and check the machine."
 
       - alert: QuorateMapDamaged
@@ -122,7 +122,7 @@ groups:
           or max by (job, instance) (quorate_map_damages_total > 0 unless quorate_map_damages_total offset 1h)
         labels: {severity: warning}
         annotations:
-          summary: "The map of {{ $labels.instance }} was corrupt or missing"
+          summary: "The map of {{ $labels.instance }} was corrupt or missing in the past hour"
           description: "It repairs itself. Check its disk."
 
       - alert: QuorateClockDrifts
@@ -130,7 +130,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from its peers' clocks"
+          summary: "The clock of {{ $labels.instance }} differs from its peers' clocks by over a tenth of maxClockSkewMillis"
           description: "Fix NTP on this machine. Beyond maxClockSkewMillis, the replica cannot vote."
 
       - alert: QuorateDiskLow
@@ -138,7 +138,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is nearly full"
+          summary: "The disk of {{ $labels.instance }} has less than twice the free space that it needs"
           description: "Free some space, or have clients delete data. The other replicas have the same data, so check them, too."
 
       - alert: QuorateLinkFull
@@ -146,7 +146,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A link to {{ $labels.instance }} is full, so calls are delayed"
+          summary: "A link to {{ $labels.instance }} is over 60 % busy, so calls are delayed"
           description: "Its log names the sender. If other replicas name the same one, that uplink is full. Add bandwidth, or send less. If they name only the primary, the limit stripeBytes may help."
 
       - alert: QuorateGarbageWaits
@@ -161,7 +161,7 @@ groups:
         expr: max by (job, instance) (quorate_quota_used_ratio) > 0.75
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports a quota that is nearly full"
+          summary: "{{ $labels.instance }} reports a quota that is 75 % full"
           description: "Its log names the client, and the limit that raises the quota. A full quota refuses calls."
 
       - alert: QuorateQuotaWillBeFull
@@ -181,7 +181,7 @@ groups:
           or max by (job, instance) (quorate_timers_failed_total > 0 unless quorate_timers_failed_total offset 1h)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports a timer whose handler fails"
+          summary: "{{ $labels.instance }} reports a timer whose handler failed in the past hour"
           description: "Its log names the key. The timer is retried until you fix the handler or cancel it. Below level 8, set it again."
 
       - alert: QuorateTimersPaused

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public final class ClusterHealth {
     /** The overall health of a cluster. */
     public enum State {
-        /** All replicas are ready and hear each other, none reports a {@link Trouble}, and none has been detected misbehaving. */
+        /** All replicas are ready and hear each other, none needs an operator (see {@link Trouble}), and none was detected misbehaving. */
         HEALTHY,
         /** A quorum is ready, so the cluster serves requests. It tolerates fewer faults than it should. */
         DEGRADED,

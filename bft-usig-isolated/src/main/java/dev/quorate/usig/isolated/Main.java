@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
             "",
             "Create it once with 'init', put the printed identity into the cluster's",
             "configuration, and keep 'serve' running. To protect it from a compromised",
-            "replica, run it as another user who shares a group with the replica's user."
+            "replica, run it as another user who shares a group with the replica's user.",
+            "The exit code is 1 after a failure, and 2 only for a syntax error."
         })
 public final class Main implements Runnable {
     @Spec

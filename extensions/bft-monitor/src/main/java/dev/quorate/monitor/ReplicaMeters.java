@@ -50,9 +50,10 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
         execution = timer("quorate.request.execution", "Time from ordering a request until its reply is sent");
         transfer = timer("quorate.state.transfer", "Duration of state transfers from peers");
         transferredBytes = counter("quorate.state.transfer.bytes", "Bytes fetched by state transfers");
-        viewChanges = counter("quorate.view.changes", "Views that the replica has entered");
-        suspicions = counter("quorate.suspicions", "Times the replica suspected a peer");
-        complaints = counter("quorate.complaints", "Complaints of slow calls, once per client and view");
+        viewChanges = counter("quorate.view.changes", "Views entered. Most epochs begin with a view change");
+        suspicions = counter("quorate.suspicions", "Times a peer was suspected, such as a slow primary");
+        complaints = counter(
+                "quorate.complaints", "Complaints of slow calls, once per client and view. The log names the client");
         divergences = counter("quorate.divergences", "Times the replica's state differed from the quorum's");
     }
 

@@ -65,17 +65,17 @@ final class StatusMeters {
         for (ReplicaHealth health : EnumSet.complementOf(
                 EnumSet.of(ReplicaHealth.NO_ANSWER, ReplicaHealth.DISPUTED, ReplicaHealth.UNKNOWN))) {
             Gauge.builder("quorate.health", () -> flag(status().health() == health))
-                    .description("1 for the replica's current health state")
+                    .description("1 for the replica's current health state, otherwise 0")
                     .tag("state", health.label())
                     .register(registry);
         }
         gauge(
                 "quorate.may.stop",
-                "1 while a quorum of the other replicas is working",
+                "1 while /may-stop succeeds, because a quorum of the other replicas is working",
                 () -> flag(ClusterHealth.mayStop(cluster(), status())));
         gauge(
                 "quorate.working.peers",
-                "Other replicas that vote and keep up",
+                "Peers that are heard, vote and keep up",
                 () -> status().workingPeers().size());
         gauge(
                 "quorate.connected.replicas",
@@ -88,7 +88,7 @@ final class StatusMeters {
                 () -> flag(status().rejoining().isPresent()));
         gauge(
                 "quorate.faulty.replicas",
-                "Replicas detected misbehaving in the past hour",
+                "Peers detected misbehaving in the past hour. Trust it if more than f replicas agree",
                 () -> status().faulty().size());
         gauge("quorate.replicas", "Replicas in the cluster", () -> cluster().n());
         gauge(
@@ -104,21 +104,20 @@ final class StatusMeters {
     private void clock() {
         gauge(
                 "quorate.clock.offset.seconds",
-                "How far the replica's clock is ahead of its peers' clocks",
+                "How far the replica's clock is ahead of its peers' clocks; NaN with too few peers",
                 () -> status().details()
                         .clockOffset()
                         .map(offset -> offset.toMillis() / 1e3)
                         .orElse(Double.NaN));
         gauge(
                 "quorate.clock.tolerance.seconds",
-                "Clock offset beyond which the replica cannot vote",
+                "Clock offset beyond which the replica cannot vote: maxClockSkewMillis",
                 () -> cluster().limits().get(Limit.MAX_CLOCK_SKEW) / 1e3);
     }
 
     private void versions() {
-        gauge("quorate.epoch", "Epoch number, which counts reconfigurations", () ->
-                (double) Epoch.numberOf(status().epoch()));
-        gauge("quorate.epoch.renewals", "Rejoins since the last reconfiguration", () ->
+        gauge("quorate.epoch", "Reconfigurations: the 2 in epoch 2.1", () -> (double) Epoch.numberOf(status().epoch()));
+        gauge("quorate.epoch.renewals", "Rejoins since the last reconfiguration: the 1 in epoch 2.1", () ->
                 (double) Epoch.renewalsOf(status().epoch()));
         gauge(
                 "quorate.level",
@@ -137,7 +136,7 @@ final class StatusMeters {
                 "Newest service version that the replica can run",
                 () -> status().supported().newestService());
         Gauge.builder("quorate.build.info", () -> 1)
-                .description("The release of Quorate")
+                .description("1, labelled with the release of Quorate")
                 .tag("release", Release.number())
                 .register(registry);
     }
@@ -149,11 +148,11 @@ final class StatusMeters {
                 "quorate.primary",
                 "1 while the replica is the primary",
                 () -> flag(status().primary().equals(replica.id())));
-        gauge("quorate.ordered", "Highest sequence number with a proposal", () ->
+        gauge("quorate.ordered", "Highest position with a proposal", () ->
                 (double) status().ordered().value());
-        gauge("quorate.executed", "Last sequence number executed", () ->
+        gauge("quorate.executed", "Last position executed", () ->
                 (double) status().executed().value());
-        gauge("quorate.stable", "Last stable checkpoint", () ->
+        gauge("quorate.stable", "Position of the last stable checkpoint", () ->
                 (double) status().stable().value());
         gauge("quorate.requests.pending", "Requests awaiting ordering or execution", () -> status().pendingRequests());
         gauge(
@@ -164,17 +163,20 @@ final class StatusMeters {
 
     /** All are 0 for a service that has no map. */
     private void map() {
-        gauge("quorate.map.entries", "Entries at the last checkpoint", () -> ofMap(MapStatistics::entries));
+        gauge("quorate.map.entries", "Map entries at the last checkpoint", () -> ofMap(MapStatistics::entries));
         gauge(
                 "quorate.map.bytes",
                 "Size of all keys and values at the last checkpoint",
                 () -> ofMap(MapStatistics::bytes));
         gauge("quorate.map.damaged", "1 while the map awaits repair", () -> ofMap(map -> flag(map.isDamaged())));
         mapCounter("quorate.map.damages", "How often the map was found damaged or missing", MapStatistics::damages);
-        mapCounter("quorate.map.fetched.bytes", "Map bytes fetched from peers", MapStatistics::fetchedBytes);
+        mapCounter(
+                "quorate.map.fetched.bytes",
+                "Map bytes fetched from peers. A new replica fetches somewhat more than the map's size",
+                MapStatistics::fetchedBytes);
         mapCounter("quorate.map.served.bytes", "Map bytes read for peers", MapStatistics::servedBytes);
         mapCounter("quorate.map.salvaged.bytes", "Bytes salvaged from a damaged map", MapStatistics::salvagedBytes);
-        mapCounter("quorate.map.scrubbed.bytes", "Bytes checked in the background", MapStatistics::scrubbedBytes);
+        mapCounter("quorate.map.scrubbed.bytes", "Map bytes checked in the background", MapStatistics::scrubbedBytes);
         mapCounter("quorate.map.scrub.rounds", "How often the whole map was checked", MapStatistics::scrubRounds);
     }
 
@@ -201,14 +203,14 @@ final class StatusMeters {
         counter("quorate.batches", "Batches committed", ReplicaMetrics::batchesCommitted);
         counter("quorate.signatures", "Signatures verified", ReplicaMetrics::signaturesVerified);
         counter("quorate.received.bytes", "Bytes received from members", ReplicaMetrics::bytesReceived);
-        counter("quorate.sent.bytes", "Bytes sent", ReplicaMetrics::bytesSent);
+        counter("quorate.sent.bytes", "Bytes sent to members", ReplicaMetrics::bytesSent);
         counter("quorate.received.messages", "Messages received from members", ReplicaMetrics::framesReceived);
-        counter("quorate.sent.messages", "Messages sent", ReplicaMetrics::framesSent);
+        counter("quorate.sent.messages", "Messages sent to members", ReplicaMetrics::framesSent);
         counter(
                 "quorate.dropped.messages",
                 "Messages dropped because a peer reads too slowly",
                 ReplicaMetrics::framesDropped);
-        counter("quorate.equivocations", "Proofs that a replica is faulty", ReplicaMetrics::equivocations);
+        counter("quorate.equivocations", "Contradictions signed by peers", ReplicaMetrics::equivocations);
         counter(
                 "quorate.checkpoint.stalls",
                 "Times execution stopped for lack of a stable checkpoint",
@@ -218,7 +220,10 @@ final class StatusMeters {
                             "quorate.rejected.messages",
                             this,
                             meters -> metrics().rejections().get(reason))
-                    .description("Messages and connections that were refused")
+                    .description(
+                            "Rejected messages and connections. DUPLICATE and QUOTA_EXCEEDED are normal under load,"
+                                    + " as are WRONG_VIEW, WRONG_EPOCH and OUT_OF_WINDOW during catch-up."
+                                    + " Most other reasons mean a faulty or misconfigured member")
                     .tag("reason", reason.name())
                     .register(registry);
         }
@@ -231,18 +236,18 @@ final class StatusMeters {
                 () -> busiestLink().map(Map.Entry::getValue).orElse(0.0));
         gauge(
                 "quorate.link.busiest.peer",
-                "The id of the replica that sends on the busiest link",
+                "The id of the replica that sends on the busiest link; NaN if none is busy",
                 () -> busiestLink().map(link -> (double) link.getKey().value()).orElse(Double.NaN));
         gauge(
                 "quorate.reservations.waiting",
-                "Client reservations waiting to send large requests",
+                "Reservations waiting to send large requests. Staying above 0 on the primary means overload",
                 () -> NettyRuntime.load(replica).waitingReservations());
     }
 
     private void view() {
         gauge(
                 "quorate.view.timeout.seconds",
-                "For how long the primary may be silent",
+                "How long the primary may be silent. It doubles while work is stuck",
                 () -> NettyRuntime.view(replica).timeout().toMillis() / 1_000.0);
         gauge(
                 "quorate.primaries.rotating",
@@ -273,7 +278,7 @@ final class StatusMeters {
                                             .get(limit))
                                     .map(time -> (double) time.toSeconds())
                                     .orElse(Double.POSITIVE_INFINITY))
-                    .description("Time until a client fills a quota at its present rate")
+                    .description("Time until a client fills a quota at its present rate, or +Inf")
                     .baseUnit("seconds")
                     .tag("limit", limit.configName())
                     .register(registry);
@@ -290,13 +295,13 @@ final class StatusMeters {
 
     /** The counters are 0 in PBFT. */
     private void usig() {
-        counter("quorate.usig.uis", "UIs created by the USIG", all ->
+        counter("quorate.usig.uis", "Message certificates (UIs) created by the USIG", all ->
                 (double) all.usig().uis());
         counter(
                 "quorate.usig.seconds",
-                "Time spent creating UIs",
+                "Time spent creating UIs; at a rate near 1, the USIG limits throughput. Software USIGs are timed only if synced",
                 all -> all.usig().time().toNanos() / 1e9);
-        counter("quorate.usig.writes", "Writes that wear out the device", all ->
+        counter("quorate.usig.writes", "Writes that wear out the USIG's device", all ->
                 (double) all.usig().writes());
         budget(
                 "quorate.usig.budget.uis",

@@ -10,7 +10,6 @@ import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.quorum.QuorumSystem;
 import dev.quorate.core.smr.Mode;
 import dev.quorate.core.smr.Mode.Permission;
-import dev.quorate.operator.inspect.ProblemKind;
 import dev.quorate.simulator.fault.Feature;
 import java.util.Arrays;
 import java.util.List;
@@ -84,14 +83,6 @@ class DocumentationTest {
                 .contains(Arrays.stream(Feature.values())
                         .map(feature -> "`" + feature.label() + "`")
                         .toList());
-    }
-
-    @Test
-    void everyProblemOfTheGatewayIsListed() {
-        String guide = Pages.text("docs/build/gateway.md");
-        for (ProblemKind kind : ProblemKind.values()) {
-            assertThat(guide).contains("| " + kind.status() + " | `" + kind.title() + "` | " + kind.outcome() + " |");
-        }
     }
 
     @Test

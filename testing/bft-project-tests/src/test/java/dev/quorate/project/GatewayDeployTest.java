@@ -45,7 +45,7 @@ class GatewayDeployTest {
     @Test
     void eachFileAllowsTheTimeForAStopThatTheGuideAsksFor() {
         String seconds = unit("TimeoutStopSec");
-        assertThat(Sources.read(Sources.ROOT.resolve("docs/build/gateway.md")))
+        assertThat(Sources.read(Sources.ROOT.resolve("docs/operate/gateways.md")))
                 .contains("Allow " + seconds + " seconds");
         assertThat(POD.at("spec.terminationGracePeriodSeconds").text()).isEqualTo(seconds);
         assertThat(COMPOSE.at("stop_grace_period").text()).isEqualTo(seconds + "s");

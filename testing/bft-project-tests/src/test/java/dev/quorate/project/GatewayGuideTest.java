@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real gateways of the starter and the sample store, called as their guide says: by curl, and by generated clients. */
 @Tag("long")
 class GatewayGuideTest {
-    private static final String GUIDE = Sources.read(Sources.ROOT.resolve("docs/build/gateway.md"));
+    private static final String GUIDE = Pages.text("docs/build/gateway.md")
+            + Pages.text("docs/build/gateway-watches.md")
+            + Pages.text("docs/build/gateway-clients.md")
+            + Pages.text("docs/operate/gateways.md");
     private static final List<String> EXAMPLES = Sources.groups("(?s)```console\n(.*?)```", GUIDE);
     private static final String GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
     private static final String KV = "dev.quorate.sample.kv.cli.Main";

@@ -6,24 +6,9 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.ClusterFolder.Choices;
-import dev.quorate.core.Protocol;
-import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaHealth;
-import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.Versions;
-import dev.quorate.core.storage.FileStore;
-import dev.quorate.core.storage.StoreProvider;
-import dev.quorate.junit.Ports;
-import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.project.Sources.Source;
-import dev.quorate.testing.Counter;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
 class MonitoringFilesTest {
-    private static final String GUIDE = "docs/operate/monitoring.md";
+    private static final String GUIDE = "docs/operate/warnings.md";
     private static final String ALERTS = "starter/deploy/alerts.yaml";
     private static final String ALERT_TESTS = "starter/deploy/alerts-test.yaml";
     private static final String GRAFANA = "starter/deploy/grafana.json";
@@ -51,27 +36,7 @@ class MonitoringFilesTest {
 
     @BeforeAll
     static void scrapeAReplica(@TempDir Path dir) throws IOException {
-        ClusterFolder folder = ClusterFolder.create(
-                dir.resolve("cluster"),
-                Choices.of(Protocol.PBFT),
-                List.of("127.0.0.1:" + Ports.next()),
-                1,
-                Versions.newest());
-        InetSocketAddress http = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        ReplicatedService service = new Counter();
-
-        ReplicaEndpoint endpoint = ReplicaEndpoint.start(http);
-        StoreProvider store = endpoint.timed(FileStore.in(folder.storeDirectory(0)));
-        Replica replica = folder.start(
-                0, service, builder -> builder.listener(endpoint.listener()).storage(store));
-        endpoint.watch(replica);
-
-        URI page = URI.create("http://127.0.0.1:" + endpoint.address().getPort() + "/metrics");
-        try (endpoint;
-                replica;
-                InputStream in = page.toURL().openStream()) {
-            metrics = new String(in.readAllBytes(), UTF_8);
-        }
+        metrics = Scrape.in(dir).replica();
     }
 
     /** The first group of each match. */
@@ -98,12 +63,6 @@ class MonitoringFilesTest {
         assertThat(find("\\b((?:quorate|jvm)_\\w+)", Pages.text(file)))
                 .isNotEmpty()
                 .isSubsetOf(exported);
-    }
-
-    @Test
-    void theGuideListsAllMetrics() {
-        assertThat(listed(GUIDE, "Metrics"))
-                .containsExactlyInAnyOrderElementsOf(find("^# TYPE (quorate_\\w+)(?<!_seconds_max) ", metrics));
     }
 
     @Test

@@ -59,7 +59,6 @@ class SharedFixtureTest {
                                 + " or add the file to .ci/inputs.sh",
                         Set.of(
                                 // These are in bft-project-tests.
-                                "CommandsPageTest",
                                 "ConfigurationPageTest",
                                 "DocumentedCommandsTest",
                                 // .ci/inputs.sh covers these.

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "cas",
         description = {
             "Compare and set: update a key only if it has the expected value.",
-            "Otherwise nothing changes, and the exit code is 3."
+            "If the comparison fails, nothing changes, and the exit code is 3."
         })
 final class CasCommand implements Callable<Integer> {
     @Mixin

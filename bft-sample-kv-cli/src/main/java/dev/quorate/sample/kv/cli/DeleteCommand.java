@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code kv delete}. */
-@Command(name = "delete", description = "Remove a key. The exit code is 3 if it is absent.")
+@Command(name = "delete", description = "Remove a key. The exit code is 3 if the key is absent.")
 final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private ClientOptions client;

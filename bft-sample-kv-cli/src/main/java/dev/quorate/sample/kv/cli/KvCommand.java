@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "0:success",
             "1:failure, for example because too few replicas answer",
             "2:invalid arguments or input file",
-            "3:the key is absent, or the comparison in cas failed"
+            "3:only from get, delete, cas and check-proof: the key is absent, or the comparison failed"
         })
 final class KvCommand extends KvProgram implements Runnable {
     /** The operators' commands that the store extends. */
@@ -52,7 +52,7 @@ final class KvCommand extends KvProgram implements Runnable {
             CheckReceiptCommand.class,
             KvCheckReceiptCommand.class);
 
-    /** All commands, in the order of their reference page. */
+    /** All commands. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
                     Stream.of(DemoCommand.class, PlayCommand.class, KvReplicaCommand.class),
                     Stream.of(OperatorCommand.class.getAnnotation(Command.class).subcommands())

@@ -115,7 +115,8 @@ public final class Mappings {
                     ? Composites.dictionary(of(type.getContentType()), empty)
                     : Composites.entries(of(type.getKeyType()), of(type.getContentType()), empty);
         }
-        throw new IllegalArgumentException(raw.getName() + " has no JSON: use a type that docs/build/gateway.md lists");
+        throw new IllegalArgumentException(
+                raw.getName() + " has no JSON: use a type that docs/build/gateway-clients.md lists");
     }
 
     private static Collection<Object> collection(Class<?> type) {

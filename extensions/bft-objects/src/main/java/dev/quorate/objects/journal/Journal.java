@@ -36,7 +36,10 @@ public final class Journal {
         return JournalRead.page(client, from);
     }
 
-    /** Returns whether a call was refused because its client has used up its share of the journal. */
+    /**
+     * Returns whether a call was refused because its client has used up its share of the journal. The limit
+     * {@code journalMib} raises the share in a running cluster, without the new service version that the refusal suggests.
+     */
     public static boolean isFull(InvocationException failure) {
         return JournalStore.FULL.equals(failure.getMessage());
     }

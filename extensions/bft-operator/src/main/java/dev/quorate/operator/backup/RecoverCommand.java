@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
             "First stop all replicas and exchange the files from 'backup --stores'."
                     + " This command lists the results that change, and signs the decision with the administrator keys in DIR.",
             "Once the decision has enough signatures, the command applies it to the"
-                    + " replicas in DIR, which you can then start. Until then, the exit code is 1."
+                    + " replicas in DIR, which you can then start. While signatures are missing, the exit code is 1."
         })
 public final class RecoverCommand implements Callable<Integer> {
     private static final long SLOW_CALL_SECONDS = 5;

@@ -21,7 +21,7 @@ import java.util.Optional;
  * The USIG {@code tpm}. The file {@code device} in a USIG's directory names its TPM. If that file is missing, {@link #init} and
  * {@link #renew} write it from the environment variable {@code QUORATE_TPM}, or else name {@code /dev/tpmrm0}.
  *
- * <p>docs/reference/configuration.md lists the settings: the kind of counter, and the write budget that limits wear.
+ * <p>docs/reference/usig-settings.md lists the settings: the kind of counter, and the write budget that limits wear.
  */
 public final class TpmUsigProvider implements UsigProvider {
     static final String NAME = "tpm";

@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.core.Limit;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** The reference shows what {@code kv init} really writes. */
 class ConfigurationPageTest {
@@ -26,9 +21,8 @@ class ConfigurationPageTest {
 
     @BeforeAll
     static void init() {
-        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        CommandLine kv = Main.commands(nowhere, nowhere, CommandLine.defaultFactory(), KvCommand.COMMANDS);
-        assertThat(kv.execute("init", directory.toString(), "--clients", "2")).isZero();
+        assertThat(KvCommands.silent().execute("init", directory.toString(), "--clients", "2"))
+                .isZero();
     }
 
     @Test
@@ -45,20 +39,5 @@ class ConfigurationPageTest {
                 .lines()
                 .filter(line -> !line.isEmpty())
                 .toList();
-    }
-
-    @Test
-    void everyLimitHasItsDefaultItsValueInANewClusterAndItsRange() throws IOException {
-        Map<Limit, Integer> written =
-                new ClusterFolder(directory).config().limits().changed();
-        String page = Files.readString(PAGE);
-
-        for (Limit limit : Limit.values()) {
-            String inNewCluster = written.containsKey(limit) ? written.get(limit) + " " : "";
-            assertThat(page)
-                    .contains("| `%s` | %s | %s| %s–%s |"
-                            .formatted(
-                                    limit.configName(), limit.defaultValue(), inNewCluster, limit.min(), limit.max()));
-        }
     }
 }
