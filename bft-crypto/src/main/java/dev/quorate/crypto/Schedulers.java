@@ -1,5 +1,8 @@
 package dev.quorate.crypto;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -27,6 +30,18 @@ public final class Schedulers {
     /** Runs a task on a new daemon thread. */
     public static void runAside(String name, Runnable task) {
         daemons(name).newThread(task).start();
+    }
+
+    /** Runs a task on a new daemon thread when {@code input} ends. That is how a child process learns that its parent is gone. */
+    public static void runAtEndOf(InputStream input, String name, Runnable task) {
+        runAside(name, () -> {
+            try {
+                input.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // A broken pipe means the same.
+            }
+            task.run();
+        });
     }
 
     public static ThreadFactory daemons(String name) {

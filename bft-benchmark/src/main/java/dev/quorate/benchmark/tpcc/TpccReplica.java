@@ -3,8 +3,6 @@ package dev.quorate.benchmark.tpcc;
 import dev.quorate.crypto.Schedulers;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,19 +11,11 @@ public final class TpccReplica {
     private TpccReplica() {}
 
     public static void main(String[] args) {
-        Schedulers.runAside("end-of-input", TpccReplica::haltAtEndOfInput);
+        Schedulers.runAtEndOf(
+                System.in, "end-of-input", () -> Runtime.getRuntime().halt(0));
         String[] others = Stream.of(args)
                 .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
                 .toArray(String[]::new);
         System.exit(OperatorCommand.execute("tpcc", () -> Wholesaler.service(0), List.of(), others));
-    }
-
-    private static void haltAtEndOfInput() {
-        try {
-            System.in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            // The parent is gone, too.
-        }
-        Runtime.getRuntime().halt(0);
     }
 }

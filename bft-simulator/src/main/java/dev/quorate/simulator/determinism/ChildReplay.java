@@ -6,7 +6,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.ObjectOutputStream;
-import java.io.OutputStream;
 import java.io.Serializable;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -87,12 +86,7 @@ final class ChildReplay {
     private static void haltWithParent(Path directory) {
         InputStream parent = System.in;
         System.setIn(InputStream.nullInputStream());
-        Schedulers.runAside("quorate-parent-watchdog", () -> {
-            try {
-                parent.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException e) {
-                // A broken pipe means the same.
-            }
+        Schedulers.runAtEndOf(parent, "quorate-parent-watchdog", () -> {
             ChildJvm.delete(directory.toFile());
             Runtime.getRuntime().halt(1);
         });

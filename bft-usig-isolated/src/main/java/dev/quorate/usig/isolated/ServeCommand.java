@@ -3,7 +3,6 @@ package dev.quorate.usig.isolated;
 import dev.quorate.crypto.Schedulers;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Callable;
@@ -61,7 +60,7 @@ final class ServeCommand implements Callable<Integer> {
                 "USIG epoch " + identity.epoch() + " at counter " + usig.get().lastCounter() + " listens on " + where;
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
         if (untilEndOfInput) {
-            exitAtEndOfInput();
+            Schedulers.runAtEndOf(System.in, "end-of-input", () -> System.exit(0));
         }
         spec.commandLine().getOut().println(ready);
         keepInspecting(server);
@@ -91,16 +90,5 @@ final class ServeCommand implements Callable<Integer> {
             // The counter is safe all the same: every value was synced before it was given out.
             Runtime.getRuntime().halt(1);
         }
-    }
-
-    private static void exitAtEndOfInput() {
-        Schedulers.runAside("end-of-input", () -> {
-            try {
-                System.in.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException e) {
-                // Whoever started this process is gone all the same.
-            }
-            System.exit(0);
-        });
     }
 }

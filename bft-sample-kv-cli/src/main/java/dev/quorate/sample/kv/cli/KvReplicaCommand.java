@@ -16,7 +16,6 @@ import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.BindException;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine.Command;
@@ -43,7 +42,8 @@ final class KvReplicaCommand extends ReplicaCommand {
     public Integer call() throws IOException, InterruptedException {
         LogLevel.choose("INFO");
         if (untilEndOfInput) {
-            exitAtEndOfInput(); // Already now, or an orphan would write to a directory that the next run deletes.
+            // Already now, or an orphan would write to a directory that the next run deletes.
+            Schedulers.runAtEndOf(System.in, "end-of-input", () -> System.exit(0));
         }
         return super.call();
     }
@@ -100,16 +100,5 @@ final class KvReplicaCommand extends ReplicaCommand {
             Thread.sleep(CHECK_MILLIS);
         }
         return false;
-    }
-
-    private static void exitAtEndOfInput() {
-        Schedulers.runAside("end-of-input", () -> {
-            try {
-                System.in.transferTo(OutputStream.nullOutputStream());
-            } catch (IOException e) {
-                // Whoever started this process is gone all the same.
-            }
-            System.exit(0);
-        });
     }
 }

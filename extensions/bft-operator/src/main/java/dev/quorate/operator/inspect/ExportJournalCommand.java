@@ -76,11 +76,11 @@ public final class ExportJournalCommand implements Callable<Integer> {
                     Text.quote(path) + " is a directory; name the cluster's directory first, and then a file");
         }
         try (BftClient client = key.connect(key.config(spec))) {
-            long end = read(client, 0).end();
+            read(client, 0); // A client that may not read the journal fails before the file is created.
             try (ExportFile file = new ExportFile(path)) {
                 ExportReader existing = check(client, file);
                 JournalExporter exporter = new JournalExporter(client, path, file, text -> Program.warn(spec, text));
-                exporter.resume(existing, end);
+                exporter.resume(existing);
                 long added = exporter.next() - existing.next() - exporter.missed();
                 spec.commandLine()
                         .getOut()

@@ -50,7 +50,7 @@ class OvertakenExportTest {
             ExportReader empty = new ExportReader(
                     new LineSource(path, file.wholeLines()), Optional.empty(), new ExportReader.Checker() {});
             List<String> warnings = new ArrayList<>();
-            new JournalExporter(slow, path, file, warnings::add).resume(empty, 3);
+            new JournalExporter(slow, path, file, warnings::add).resume(empty);
 
             assertThat(warnings.get(0)).contains("before 1 stay unsigned");
 
