@@ -67,7 +67,7 @@ public final class GracefulShutdown {
 
     // --- the replica that stops
 
-    /** @param ordered the highest position that this replica knows anything of */
+    /** Asks for a checkpoint that covers {@code ordered}, the highest position that this replica knows anything of. */
     public void begin(SequenceNumber ordered) {
         last = ordered;
         ask();
