@@ -192,7 +192,7 @@ final class PlayedCluster extends ClientView {
             ExportReader existing = new ExportReader(
                     new LineSource(path, file.wholeLines()), Optional.empty(), new ExportReader.Checker() {});
             existing.forEach(line -> {});
-            new JournalExporter(this, path, file, warning -> {}).resume(existing, 0);
+            new JournalExporter(this, path, file, warning -> {}).resume(existing);
         }
         return path;
     }
