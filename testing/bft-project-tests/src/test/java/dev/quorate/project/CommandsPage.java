@@ -38,7 +38,7 @@ final class CommandsPage {
             |---|---|
             | `kv` | `bft-sample-kv/kv` |
             | `simulate` | `bft-simulator/simulate` |
-            | `usig-isolated` | `java -jar bft-usig-isolated/target/usig-isolated.jar` |
+            | `usig-isolated` | `java -jar extensions/bft-usig-isolated/target/usig-isolated.jar` |
 
             The two scripts build what they need; `mvn -DskipTests package` builds the jar. Your own program gets the commands of `kv` from
             `OperatorCommand`, except for those marked †. It can [add `gateway`](../build/gateway.md#for-your-own-service).
