@@ -32,7 +32,7 @@ final class CommandsPage {
 
         GeneratedPage page = new GeneratedPage("Commands", "the commands' picocli annotations").paragraph("""
             This page is an index, followed by the [exit codes](#exit-codes). For arguments, options and defaults, add `--help` to any
-            command, as in `kv members add --help`. See also [kv in scripts](scripts.md).
+            command, as in `kv members add --help`. A script with many calls should [use `kv shell`](scripts.md).
 
             | Program | Run it with |
             |---|---|
