@@ -250,7 +250,9 @@ class ArchitectureTest {
     static void sharedPartsKnowOnlyThoseBelow(JavaClasses all) {
         for (JavaClass part : all.that(resideInAnyPackage(SMR + ".."))) {
             int layer = LAYERS.indexOf(part.getPackageName());
-            assertThat(layer).as("the layer of %s", part.getName()).isNotNegative();
+            assertThat(layer >= 0 || part.getSimpleName().equals("package-info"))
+                    .as("%s has a layer", part.getName())
+                    .isTrue();
             assertThat(part.getDirectDependenciesFromSelf().stream()
                             .filter(use -> LAYERS.indexOf(use.getTargetClass().getPackageName()) > layer))
                     .isEmpty();

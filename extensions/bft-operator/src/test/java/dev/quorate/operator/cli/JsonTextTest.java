@@ -35,7 +35,16 @@ class JsonTextTest {
     void sortingWithoutTheTextGivesWhatReadingItGives() {
         Map<String, Object> members = Untyped.object(
                 "text", Arrays.asList("", "\"\u20ac\ud83d\ude42\n", "half \ud83d", null, true),
-                "numbers", List.of((byte) -1, (short) 2, 3, Long.MIN_VALUE, 1.1f, -0.0, 2E23, Double.NaN),
+                "numbers",
+                        List.of(
+                                (byte) -1,
+                                (short) 2,
+                                3,
+                                Long.MIN_VALUE,
+                                1.1f,
+                                -0.0,
+                                Double.valueOf("2E23"),
+                                Double.NaN),
                 "others", List.of(Instant.EPOCH, Bytes.fromHex("00ff")),
                 "nested", List.of(Untyped.object("b", List.of(), "a", Map.of())));
 
