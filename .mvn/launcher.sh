@@ -23,7 +23,7 @@ if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
   java="$JAVA_HOME/bin/java"
 else
   [ -z "${JAVA_HOME:-}" ] || echo "$program: JAVA_HOME has no bin/java, so java from the PATH is used" >&2
-  java="$(command -v java)" || fail "no java found: install a JDK 17 or newer, or set JAVA_HOME"
+  java="$(command -v java)" || fail "no java found: install a JDK 25 or newer, or set JAVA_HOME"
 fi
 
 # Arguments reach Java as text only in a locale that has all of Unicode. The one that LANG names need not be installed:
@@ -116,7 +116,7 @@ update_jars() {
   # What changes from now on is newer than this build.
   touch "$stamp.new"
   if ! is_packaged; then
-    command -v mvn >/dev/null || { rm "$stamp.new" && fail "no mvn found: install Maven 3.8 or newer to build this"; }
+    command -v mvn >/dev/null || { rm "$stamp.new" && fail "no mvn found: install Maven 3.10 or newer to build this"; }
     echo "$program: building from source; this takes a minute, and longer where Maven has to download libraries" >&2
     # Removed rather than overwritten: processes that run keep the files that they have opened.
     rm -rf "$stamp" "$jar" ${libraries[@]+"${libraries[@]}"}

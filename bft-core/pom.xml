@@ -42,7 +42,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -100,7 +100,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.30.0</version>
+            <version>1.30.2</version>
             <dependencies>
               <dependency>
                 <groupId>org.pitest</groupId>
@@ -115,7 +115,7 @@
               <excludedMethods>toString</excludedMethods>
               <!-- A survivor runs every test that reaches it, so only fast tests take part, and no properties. -->
               <excludedGroups>long,slow</excludedGroups>
-              <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit5-engine</classpathDependencyExcludes>
+              <classpathDependencyExcludes>net.jqwik:jqwik-engine,com.tngtech.archunit:archunit-junit6-engine</classpathDependencyExcludes>
               <!-- A timeout counts as a kill, so each mutant needs a core to itself. -->
               <timeoutConstant>5000</timeoutConstant>
               <timeoutFactor>2</timeoutFactor>

@@ -9,12 +9,12 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- The gateway names JSON members after the parameters of methods. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Java's options for the tests. From Java 24 on, protobuf needs the last one; java.options makes earlier versions ignore it. -->
-    <argLine>@java.options --sun-misc-unsafe-memory-access=allow</argLine>
+    <!-- Java's options for the tests. -->
+    <argLine>@java.options</argLine>
     <skipTests>false</skipTests>
     <quorate.version>2.0.0-SNAPSHOT</quorate.version>
     <logback.version>1.6.10</logback.version>
@@ -67,7 +67,7 @@
       <groupId>dev.quorate</groupId>
       <artifactId>bft-operator</artifactId>
     </dependency>
-    <!-- Faster signatures on Linux on x86-64. Before Java 25 they need the options in java.options. -->
+    <!-- Faster signatures on Linux on x86-64. -->
     <dependency>
       <groupId>dev.quorate</groupId>
       <artifactId>bft-crypto-native</artifactId>
@@ -93,7 +93,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.4</version>
+      <version>6.1.3</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -107,7 +107,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
       <!-- One jar with all libraries: target/seats.jar -->
       <plugin>
@@ -163,7 +163,7 @@
       <!-- Runs ClusterIT, which needs that jar. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Failsafe itself ignores -DskipTests. -->
           <skipITs>${skipTests}</skipITs>
@@ -200,31 +200,6 @@
       <properties>
         <skipTests>false</skipTests>
       </properties>
-    </profile>
-    <!-- The versions that Spring Boot 3 brings, with the Netty that Quorate needs. -->
-    <profile>
-      <id>spring-boot</id>
-      <properties>
-        <logback.version>1.5.34</logback.version>
-      </properties>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-bom</artifactId>
-            <version>4.2.22.Final</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-          <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-dependencies</artifactId>
-            <version>3.5.16</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
     </profile>
   </profiles>
 </project>

@@ -17,7 +17,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - name: List the libraries that the modules run with
         run: mvn -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom -DoutputFormat=json

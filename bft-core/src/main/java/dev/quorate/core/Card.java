@@ -117,7 +117,7 @@ public record Card(String name, Map<Role, PublicKey> keys, Optional<Address> add
 
     private static void requireAddress(Address address, PublicKey key) {
         try {
-            ReplicaInfo unused = new ReplicaInfo(new ReplicaId(0), address.host(), address.port(), key);
+            var _ = new ReplicaInfo(new ReplicaId(0), address.host(), address.port(), key);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'" + address + "' needs a host's name or address, and a port from 1 to 65535", e);

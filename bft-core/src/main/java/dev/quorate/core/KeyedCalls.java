@@ -321,7 +321,7 @@ public final class KeyedCalls {
 
     private static byte[] outcomeIn(Bytes kept) {
         ByteBuffer in = afterDigest(kept);
-        var unused = readOrigin(in);
+        var _ = readOrigin(in);
         return kept.last(in.remaining()).toArray();
     }
 

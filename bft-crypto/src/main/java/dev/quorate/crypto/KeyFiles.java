@@ -131,7 +131,7 @@ public final class KeyFiles {
                     blocks.add(block.getContent());
                 }
             }
-            return blocks;
+            return List.copyOf(blocks);
         } catch (IOException | DecoderException e) {
             return List.of();
         }

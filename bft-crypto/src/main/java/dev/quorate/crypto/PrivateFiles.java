@@ -137,7 +137,7 @@ public final class PrivateFiles {
 
     /** Returns the file to which a symbolic link leads. Throws if another user could direct a write through that link. */
     static Path targetOf(Path link) throws IOException {
-        var unused = exists(link); // Throws if links form a loop.
+        var _ = exists(link); // Throws if links form a loop.
         return hasPermissions(link) ? follow(link.toAbsolutePath(), true, ownUid(), link) : link.toRealPath();
     }
 

@@ -14,6 +14,7 @@ final class ServiceLoaderSchemes {
         return found != null ? found : find(name);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     private static SignatureScheme find(String name) {
         StringBuilder known = new StringBuilder(Ed25519Bc.NAME);
         for (SignatureScheme scheme : (Iterable<SignatureScheme>) Plugins.of(SignatureScheme.class)::iterator) {

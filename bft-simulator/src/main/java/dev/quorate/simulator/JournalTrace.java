@@ -91,16 +91,15 @@ public final class JournalTrace {
     }
 
     private void happened(SimEvent.Happened happened) {
-        NodeStep step =
-                switch (happened.kind()) {
-                    case SimEvent.Happened.CRASH -> NodeStep.CRASHED;
-                    case SimEvent.Happened.RESTART -> NodeStep.RESTARTED;
-                    case SimEvent.Happened.PAUSE -> NodeStep.PAUSED;
-                    case SimEvent.Happened.RESUMPTION -> NodeStep.RESUMED;
-                    case SimEvent.Happened.VIOLATION -> NodeStep.VIOLATION;
-                    case SimEvent.Happened.FAULT_END -> NodeStep.FAULT_ENDS;
-                    default -> happened.who() instanceof Fault ? NodeStep.FAULT_BEGINS : NodeStep.NOTE;
-                };
+        NodeStep step = switch (happened.kind()) {
+            case SimEvent.Happened.CRASH -> NodeStep.CRASHED;
+            case SimEvent.Happened.RESTART -> NodeStep.RESTARTED;
+            case SimEvent.Happened.PAUSE -> NodeStep.PAUSED;
+            case SimEvent.Happened.RESUMPTION -> NodeStep.RESUMED;
+            case SimEvent.Happened.VIOLATION -> NodeStep.VIOLATION;
+            case SimEvent.Happened.FAULT_END -> NodeStep.FAULT_ENDS;
+            default -> happened.who() instanceof Fault ? NodeStep.FAULT_BEGINS : NodeStep.NOTE;
+        };
         TraceNode node = happened.who() instanceof ReplicaId replica ? TraceNode.of(replica) : TraceNode.NETWORK;
         OfNode event = OfNode.of(happened.atNanos(), node, step, happened.words());
         recorder.record(happened.who() instanceof Fault fault ? event.about("fault " + fault.index()) : event);

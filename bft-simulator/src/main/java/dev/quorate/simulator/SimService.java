@@ -66,13 +66,12 @@ public final class SimService implements ReplicatedService {
     /** Returns a random read or write, over few keys and few values. */
     public static Bytes randomOperation(Randomness random) {
         String key = random.pick(KEYS);
-        String text =
-                switch (random.below(8)) {
-                    case 0, 1, 2 -> "get " + key;
-                    case 3, 4 -> "put " + key + " " + random.below(VALUES);
-                    case 5, 6 -> "cas " + key + " " + random.below(VALUES) + " " + random.below(VALUES);
-                    default -> "add " + key + " 1";
-                };
+        String text = switch (random.below(8)) {
+            case 0, 1, 2 -> "get " + key;
+            case 3, 4 -> "put " + key + " " + random.below(VALUES);
+            case 5, 6 -> "cas " + key + " " + random.below(VALUES) + " " + random.below(VALUES);
+            default -> "add " + key + " 1";
+        };
         return Bytes.wrap(text.getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -263,7 +263,7 @@ class ClientTest {
         BftClient client = cluster.connect(0);
         client.invoke(Counter.add(1)).join();
         Runnable unregister = client.beforeClose(() -> {
-            var unused = client.invoke(Counter.add(1000));
+            var _ = client.invoke(Counter.add(1000));
         });
         unregister.run();
         client.beforeClose(() -> {
@@ -272,10 +272,10 @@ class ClientTest {
         client.beforeClose(() -> {
             client.close();
             CompletableFuture.runAsync(() -> {
-                        var unused = client.invoke(Counter.add(100));
+                        var _ = client.invoke(Counter.add(100));
                     })
                     .join();
-            var unused = client.invoke(Counter.add(10));
+            var _ = client.invoke(Counter.add(10));
         });
 
         Thread.currentThread().interrupt();
@@ -305,7 +305,7 @@ class ClientTest {
         ClusterKeys keys = ClusterKeys.of(4, 1, Patience.limits());
         try (SSLServerSocket socket = TestPeer.listen(keys.port(0), keys.replica(0))) {
             BftClient client = keys.connect(0);
-            var unused = client.watch(KeyRange.key(Bytes.EMPTY), SequenceNumber.ZERO, Duration.ofHours(1));
+            var _ = client.watch(KeyRange.key(Bytes.EMPTY), SequenceNumber.ZERO, Duration.ofHours(1));
             try (TestPeer replica = TestPeer.accept(socket)) {
                 replica.greet(keys.config(), 0);
                 awaitWatch(keys, replica, Watch.Kind.HOLD);
@@ -334,7 +334,7 @@ class ClientTest {
                 sum -> client.invoke(Counter.add(1)).thenApply(Counter::sum).join());
         CompletableFuture<byte[]> harmless = first.thenApply(sum -> first.join());
         CountDownLatch ended = new CountDownLatch(1);
-        var unused = blocking.whenComplete((sum, failure) -> ended.countDown());
+        var _ = blocking.whenComplete((sum, failure) -> ended.countDown());
         cluster.startAll();
         ended.await(); // A thread that waits in get() may run the callbacks itself.
 
@@ -421,7 +421,7 @@ class ClientTest {
         BftClient client = ClusterKeys.of(4, 1, Patience.limits().with(Limit.REQUESTS_PER_SESSION, 1))
                 .connect(0);
         for (int i = 0; i < 65; i++) {
-            var unused = client.invoke(Counter.add(1));
+            var _ = client.invoke(Counter.add(1));
         }
         assertFails(() -> client.invoke(Counter.add(1)).join(), Reason.OVERLOADED);
         return client;

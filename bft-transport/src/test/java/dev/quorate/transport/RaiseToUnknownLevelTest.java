@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +47,7 @@ class RaiseToUnknownLevelTest {
             cluster.client(0).invoke(Counter.add(1)).get();
             cluster.allowHalts();
 
-            CompletableFuture<ClusterConfig> unused = cluster.client(0).change(raise);
+            var _ = cluster.client(0).change(raise);
 
             cluster.await("a replica to stop", () -> cluster.replicas().size() < inForce.n());
             int stopped = IntStream.range(0, inForce.n())

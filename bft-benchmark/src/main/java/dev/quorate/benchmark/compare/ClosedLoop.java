@@ -102,7 +102,7 @@ final class ClosedLoop {
     private void callWhile(BooleanSupplier continues, int connection, CompletableFuture<Void> ended) {
         int entry = ThreadLocalRandom.current().nextInt(ENTRIES);
         long sent = System.nanoTime();
-        var unused = send(connection, entry)
+        var _ = send(connection, entry)
                 .thenRun(() -> {
                     latencyNanos.recordValue(System.nanoTime() - sent);
                     if (continues.getAsBoolean()) {

@@ -24,14 +24,12 @@ record CostReport(PrintWriter out, int limitPercent) {
                 .reduce(Verdict::worse)
                 .orElseThrow();
         String limit = "more than " + limitPercent + " %";
-        String meaning =
-                switch (verdict) {
-                    case PASS -> "no cost has grown by " + limit;
-                    case COSTLIER -> "a cost has grown by " + limit;
-                    case UNDECIDED ->
-                        "a cost may have grown by " + limit
-                                + ". Repeat its load with more --rounds, or on a quieter machine";
-                };
+        String meaning = switch (verdict) {
+            case PASS -> "no cost has grown by " + limit;
+            case COSTLIER -> "a cost has grown by " + limit;
+            case UNDECIDED ->
+                "a cost may have grown by " + limit + ". Repeat its load with more --rounds, or on a quieter machine";
+        };
         out.println(verdict + ": " + meaning + ".");
         return verdict;
     }

@@ -8,7 +8,8 @@ import dev.quorate.sample.kv.cli.local.Children;
 import dev.quorate.sample.kv.cli.local.FreePorts;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
     private final int connections;
     private final boolean hasTls;
     private final Scratch folder;
-    private final EventLoopGroup loop = new NioEventLoopGroup(1);
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Process> processes = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
     private final List<EtcdClient> clients = new ArrayList<>();
@@ -228,7 +229,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
     public void close() {
         clients.forEach(EtcdClient::close);
         remove();
-        var unused = loop.shutdownGracefully();
+        var _ = loop.shutdownGracefully();
     }
 
     private synchronized void remove() {

@@ -24,16 +24,15 @@ final class Columns {
 
     /** In the text format of COPY. No generated text needs escaping. */
     static String textOf(Object value) {
-        if (value instanceof Record) {
-            return Stream.of(value.getClass().getRecordComponents())
-                    .map(component -> textOf(get(component, value)))
-                    .collect(Collectors.joining("\t"));
-        } else if (value instanceof Optional<?> optional) {
-            return optional.map(Columns::textOf).orElse("\\N");
-        } else if (value instanceof List<?> texts) {
-            return texts.stream().map(Columns::textOf).collect(Collectors.joining());
-        }
-        return value.toString();
+        return switch (value) {
+            case Record _ ->
+                Stream.of(value.getClass().getRecordComponents())
+                        .map(component -> textOf(get(component, value)))
+                        .collect(Collectors.joining("\t"));
+            case Optional<?> optional -> optional.map(Columns::textOf).orElse("\\N");
+            case List<?> texts -> texts.stream().map(Columns::textOf).collect(Collectors.joining());
+            default -> value.toString();
+        };
     }
 
     private static Object get(RecordComponent component, Object owner) {

@@ -142,7 +142,7 @@ final class ReadAhead {
                 offset += piece.node.length();
             }
         }
-        return contents;
+        return List.copyOf(contents);
     }
 
     private static void fill(Piece piece, Bytes content) throws IOException {

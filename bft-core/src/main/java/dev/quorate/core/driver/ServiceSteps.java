@@ -65,21 +65,20 @@ public class ServiceSteps {
      * @param done receives the resulting events
      */
     public void carryOut(Effect.ForService effect, Consumer<Event> done) {
-        if (effect instanceof Effect.ReadNodes work) {
-            mapReads.add(ended -> runOnMap(Job.READ_MAP, work, done, ended));
-        } else if (effect instanceof Effect.ForMap work) {
-            mapWrites.add(ended -> runOnMap(Job.CHANGE_MAP, work, done, ended));
-        } else if (effect instanceof Effect.TakeSnapshot snapshot) {
-            addCall(ended -> afterSnapshot(() -> takeSnapshot(snapshot, done, ended)));
-        } else if (effect instanceof Effect.InstallState install) {
-            addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
-        } else if (effect instanceof Effect.Execute batch && batch.migration().isPresent()) {
-            addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
-        } else if (effect instanceof Effect.Read read) {
-            reads.add(read, done, host.nanoTime());
-            resumeReads();
-        } else {
-            addCall(ended -> call(effect, done, ended));
+        switch (effect) {
+            case Effect.ReadNodes work -> mapReads.add(ended -> runOnMap(Job.READ_MAP, work, done, ended));
+            case Effect.ForMap work -> mapWrites.add(ended -> runOnMap(Job.CHANGE_MAP, work, done, ended));
+            case Effect.TakeSnapshot snapshot ->
+                addCall(ended -> afterSnapshot(() -> takeSnapshot(snapshot, done, ended)));
+            case Effect.InstallState install ->
+                addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
+            case Effect.Execute batch
+            when batch.migration().isPresent() -> addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
+            case Effect.Read read -> {
+                reads.add(read, done, host.nanoTime());
+                resumeReads();
+            }
+            default -> addCall(ended -> call(effect, done, ended));
         }
     }
 

@@ -53,34 +53,24 @@ public final class MinBftRules implements MessageRules {
         if (isOfPbft(message.type())) {
             return Optional.of(RejectionReason.NOT_PERMITTED);
         }
-        if (message instanceof MinPrepare prepare) {
-            return violation(prepare);
-        } else if (message instanceof MinCommit commit) {
-            return isPrimary(commit.replica(), commit.prepare().view())
-                    ? Optional.of(RejectionReason.NOT_PRIMARY)
-                    : violation(commit.prepare());
-        } else if (message instanceof MinViewChange viewChange) {
-            return unless(!viewChange.view().equals(View.ZERO), RejectionReason.MALFORMED);
-        } else if (message instanceof MinNewView newView) {
-            return violation(newView);
-        } else if (message instanceof Checkpoint checkpoint) {
-            return unless(certificates.isWellFormed(checkpoint), RejectionReason.MALFORMED);
-        } else if (message instanceof Stable stable) {
-            return unless(certificates.proves(stable.certificate()), RejectionReason.BAD_CERTIFICATE);
-        } else if (message instanceof MinStarts starts) {
-            return unless(certificates.proves(starts.certificate()), RejectionReason.BAD_CERTIFICATE);
-        } else if (message instanceof Handover handover) {
-            return unless(certificates.proves(handover), RejectionReason.BAD_CERTIFICATE);
-        } else if (message instanceof MinStatus status) {
-            return unless(status.handled().size() == n, RejectionReason.MALFORMED);
-        } else if (message instanceof Rejoin rejoin) {
-            return unless(isValid(rejoin), RejectionReason.MALFORMED);
-        } else if (message instanceof MinBegin begin) {
-            return unless(isValid(begin), RejectionReason.BAD_CERTIFICATE);
-        } else if (message instanceof FetchLog fetch) {
-            return unless(fetch.of().value() < n && fetch.from() > 0, RejectionReason.MALFORMED);
-        }
-        return Optional.empty();
+        return switch (message) {
+            case MinPrepare prepare -> violation(prepare);
+            case MinCommit commit ->
+                isPrimary(commit.replica(), commit.prepare().view())
+                        ? Optional.of(RejectionReason.NOT_PRIMARY)
+                        : violation(commit.prepare());
+            case MinViewChange viewChange -> unless(!viewChange.view().equals(View.ZERO), RejectionReason.MALFORMED);
+            case MinNewView newView -> violation(newView);
+            case Checkpoint checkpoint -> unless(certificates.isWellFormed(checkpoint), RejectionReason.MALFORMED);
+            case Stable stable -> unless(certificates.proves(stable.certificate()), RejectionReason.BAD_CERTIFICATE);
+            case MinStarts starts -> unless(certificates.proves(starts.certificate()), RejectionReason.BAD_CERTIFICATE);
+            case Handover handover -> unless(certificates.proves(handover), RejectionReason.BAD_CERTIFICATE);
+            case MinStatus status -> unless(status.handled().size() == n, RejectionReason.MALFORMED);
+            case Rejoin rejoin -> unless(isValid(rejoin), RejectionReason.MALFORMED);
+            case MinBegin begin -> unless(isValid(begin), RejectionReason.BAD_CERTIFICATE);
+            case FetchLog fetch -> unless(fetch.of().value() < n && fetch.from() > 0, RejectionReason.MALFORMED);
+            default -> Optional.empty();
+        };
     }
 
     @Override

@@ -144,14 +144,13 @@ public final class Evidence {
         Validation validation = MessageValidator.forProofs(config, new ProofRules(config))
                 .validate(frame, new Peer.OfReplica(new ReplicaId(envelope.sender())));
         if (validation instanceof Validation.Rejected rejected) {
-            String why =
-                    switch (rejected.reason()) {
-                        case BAD_CERTIFICATE ->
-                            "it needs matching CHECKPOINTs of exactly "
-                                    + config.protocol().quorum(config.n()) + " different replicas";
-                        case BAD_SIGNATURE -> "a signature does not match its replica's key";
-                        default -> rejected.detail();
-                    };
+            String why = switch (rejected.reason()) {
+                case BAD_CERTIFICATE ->
+                    "it needs matching CHECKPOINTs of exactly "
+                            + config.protocol().quorum(config.n()) + " different replicas";
+                case BAD_SIGNATURE -> "a signature does not match its replica's key";
+                default -> rejected.detail();
+            };
             String what = envelope.type() == MessageType.STABLE ? "certificate" : "handover";
             throw new InvalidProofException(
                     rejected.reason(), "the " + noun + "'s " + what + " is invalid in " + config.epoch() + ": " + why);

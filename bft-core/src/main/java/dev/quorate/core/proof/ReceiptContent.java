@@ -62,7 +62,7 @@ public record ReceiptContent(
             if (in.hasRemaining()) {
                 throw new IllegalArgumentException("bytes follow its last part");
             }
-            var unused = content.outcome();
+            var _ = content.outcome();
             return content;
         });
     }
@@ -70,15 +70,14 @@ public record ReceiptContent(
     /** How the call has supposedly ended. */
     public CallKey.Outcome outcome() {
         Statement stated = Statement.decode(statement);
-        CallKey.Outcome.Kind kind =
-                switch (stated.result().outcome()) {
-                    case OK -> CallKey.Outcome.Kind.RETURNED;
-                    case REFUSED -> CallKey.Outcome.Kind.REFUSED;
-                    case SERVICE_FAILED -> CallKey.Outcome.Kind.FAILED;
-                    case RESULT_TOO_LARGE -> CallKey.Outcome.Kind.TOO_LARGE;
-                    case SESSION_EVICTED, NUMBER_TOO_OLD, STATED, EXPIRED ->
-                        throw new IllegalArgumentException("no call has its outcome");
-                };
+        CallKey.Outcome.Kind kind = switch (stated.result().outcome()) {
+            case OK -> CallKey.Outcome.Kind.RETURNED;
+            case REFUSED -> CallKey.Outcome.Kind.REFUSED;
+            case SERVICE_FAILED -> CallKey.Outcome.Kind.FAILED;
+            case RESULT_TOO_LARGE -> CallKey.Outcome.Kind.TOO_LARGE;
+            case SESSION_EVICTED, NUMBER_TOO_OLD, STATED, EXPIRED ->
+                throw new IllegalArgumentException("no call has its outcome");
+        };
         return new CallKey.Outcome(
                 "", stated.origin().time(), kind, stated.result().value());
     }

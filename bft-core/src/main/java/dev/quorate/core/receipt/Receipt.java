@@ -173,7 +173,7 @@ public final class Receipt {
      */
     public static CompletableFuture<Receipt> asProof(BftClient client, byte[] read) {
         return ClientView.then(client.readWithReceipt(read), receipt -> {
-            byte[] unused = receipt.result();
+            var _ = receipt.result();
             ReceiptContent bare = receipt.content.withoutChanges();
             return new Receipt(bare.encode(), bare);
         });

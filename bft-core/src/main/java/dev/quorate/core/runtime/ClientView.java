@@ -34,7 +34,7 @@ public abstract class ClientView implements BftClient {
      */
     public static <A, B> CompletableFuture<B> then(CompletableFuture<A> call, Function<A, B> next) {
         CompletableFuture<B> result = call.newIncompleteFuture();
-        var unused = call.thenApply(next).whenComplete((value, failure) -> {
+        var _ = call.thenApply(next).whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else {

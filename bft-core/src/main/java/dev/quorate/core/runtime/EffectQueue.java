@@ -146,15 +146,16 @@ public final class EffectQueue {
     }
 
     private void apply(Effect effect) {
-        if (effect instanceof Effect.Persist) {
-            written--; // Already applied with the rest of its group.
-        } else if (effect instanceof Effect.Discard discard) {
-            await(() -> store.discard(discard), () -> carryOut.accept(effect));
-        } else if (effect instanceof Effect.EndEpoch) {
-            queue.clear(); // Nothing follows.
-            carryOut.accept(effect);
-        } else {
-            carryOut.accept(effect);
+        switch (effect) {
+            case Effect.Persist _ ->
+                // Already applied with the rest of its group.
+                written--;
+            case Effect.Discard discard -> await(() -> store.discard(discard), () -> carryOut.accept(effect));
+            case Effect.EndEpoch _ -> {
+                queue.clear(); // Nothing follows.
+                carryOut.accept(effect);
+            }
+            default -> carryOut.accept(effect);
         }
     }
 

@@ -23,7 +23,7 @@ public final class Fates {
             return call; // An overloaded client's own future passes its failure on without making a stack trace.
         }
         CompletableFuture<T> amended = call.newIncompleteFuture();
-        var unused = call.handle((value, thrown) -> {
+        var _ = call.handle((value, thrown) -> {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             return thrown == null
                     ? amended.complete(value)

@@ -187,18 +187,16 @@ public final class UnsavedState {
     }
 
     static Stream<?> parts(Object value) {
-        if (value instanceof Collection<?> collection) {
-            return collection.stream();
-        } else if (value instanceof Map<?, ?> map) {
-            return Stream.concat(map.keySet().stream(), map.values().stream());
-        } else if (value instanceof Optional<?> optional) {
-            return optional.stream();
-        } else if (value instanceof Record) {
-            return Stream.of(value.getClass().getDeclaredFields())
-                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                    .map(field -> valueOf(field, value));
-        }
-        return Stream.empty();
+        return switch (value) {
+            case Collection<?> collection -> collection.stream();
+            case Map<?, ?> map -> Stream.concat(map.keySet().stream(), map.values().stream());
+            case Optional<?> optional -> optional.stream();
+            case Record _ ->
+                Stream.of(value.getClass().getDeclaredFields())
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                        .map(field -> valueOf(field, value));
+            case null, default -> Stream.empty();
+        };
     }
 
     /** Null if the field's module is closed to reflection. */

@@ -33,7 +33,7 @@ public record DiskUse(long usedBytes, long freeBytes) {
                     return FileVisitResult.CONTINUE;
                 }
 
-                /** Skips a file that was deleted meanwhile, or is not the store's, like lost+found. */
+                // Skips a file that was deleted meanwhile, or is not the store's, like lost+found.
                 @Override
                 public FileVisitResult visitFileFailed(Path file, IOException e) {
                     return FileVisitResult.CONTINUE;

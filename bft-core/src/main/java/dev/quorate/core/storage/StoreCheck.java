@@ -45,14 +45,12 @@ public final class StoreCheck {
         }
 
         private String verdict() {
-            String state =
-                    switch (condition) {
-                        case FRESH -> "Nothing was ever kept here.";
-                        case INTACT -> "The store is intact: it has all records that were ever reported durable.";
-                        case REJOINING -> "The replica was rejoining, and resumes the rejoin when it is started.";
-                        case LOST ->
-                            "The store has lost votes: when the replica is started, it starts over and rejoins.";
-                    };
+            String state = switch (condition) {
+                case FRESH -> "Nothing was ever kept here.";
+                case INTACT -> "The store is intact: it has all records that were ever reported durable.";
+                case REJOINING -> "The replica was rejoining, and resumes the rejoin when it is started.";
+                case LOST -> "The store has lost votes: when the replica is started, it starts over and rejoins.";
+            };
             return isSound() || condition == Condition.LOST
                     ? state
                     : state + " The damage is repaired when the replica is started.";

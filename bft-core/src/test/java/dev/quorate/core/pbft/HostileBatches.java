@@ -160,14 +160,12 @@ final class HostileBatches {
     private Batch rejoin() {
         int replica = random.nextInt(config.n() - 1);
         long epoch = Math.max(1, edge());
-        Bytes usig =
-                switch (random.nextInt(5)) {
-                    case 0 -> damaged(usig(replica, epoch).encode());
-                    case 1 ->
-                        new UsigIdentity("other", epoch, bytes(1), bytes(UsigIdentity.MAX_ATTESTATION_BYTES)).encode();
-                    case 2 -> usig(replica + 1, epoch).encode();
-                    default -> config.usig().isPresent() ? usig(replica, epoch).encode() : Bytes.EMPTY;
-                };
+        Bytes usig = switch (random.nextInt(5)) {
+            case 0 -> damaged(usig(replica, epoch).encode());
+            case 1 -> new UsigIdentity("other", epoch, bytes(1), bytes(UsigIdentity.MAX_ATTESTATION_BYTES)).encode();
+            case 2 -> usig(replica + 1, epoch).encode();
+            default -> config.usig().isPresent() ? usig(replica, epoch).encode() : Bytes.EMPTY;
+        };
         return Batches.of(keys.replicaSealer(replica)
                 .seal(new Rejoin(new ReplicaId(replica), epoch, 0, bytes(Rejoin.NONCE_BYTES), usig)));
     }

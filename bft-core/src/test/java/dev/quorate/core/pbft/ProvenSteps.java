@@ -78,22 +78,28 @@ final class ProvenSteps {
 
     /** The replica has sent a message. Returns whether it is one of its own that the model knows. */
     boolean onSent(Message message) {
-        if (message instanceof PrePrepare proposal && proposal.replica().equals(self)) {
-            note(Occasion.PROPOSAL);
-            onOwnVote(vote(proposal));
-        } else if (message instanceof Prepare prepare && prepare.replica().equals(self)) {
-            note(Occasion.PREPARE);
-            onOwnVote(vote(prepare));
-        } else if (message instanceof NewView begun && begun.replica().equals(self)) {
-            note(Occasion.NEW_VIEW);
-            newViews.add(begun);
-            begun.proposals().forEach(proposal -> onOwnVote(vote(proposal.message())));
-        } else if (message instanceof Commit commit) {
-            onOwnCommit(new Vote(commit.view(), commit.sequenceNumber(), commit.digest()));
-        } else if (message instanceof ViewChange left) {
-            onOwnViewChange(left);
-        } else {
-            return false;
+        switch (message) {
+            case PrePrepare proposal
+            when proposal.replica().equals(self) -> {
+                note(Occasion.PROPOSAL);
+                onOwnVote(vote(proposal));
+            }
+            case Prepare prepare
+            when prepare.replica().equals(self) -> {
+                note(Occasion.PREPARE);
+                onOwnVote(vote(prepare));
+            }
+            case NewView begun
+            when begun.replica().equals(self) -> {
+                note(Occasion.NEW_VIEW);
+                newViews.add(begun);
+                begun.proposals().forEach(proposal -> onOwnVote(vote(proposal.message())));
+            }
+            case Commit commit -> onOwnCommit(new Vote(commit.view(), commit.sequenceNumber(), commit.digest()));
+            case ViewChange left -> onOwnViewChange(left);
+            default -> {
+                return false;
+            }
         }
         require(!seen.contains(Occasion.LOST_STORE), "silent", message);
         return true;

@@ -191,7 +191,7 @@ public final class Prover {
 
     Bytes prove(ProofQuery query, StableCertificate certificate) {
         List<Bytes> nodes = new ArrayList<>();
-        var unused = new QueryRun(query, map.root(), id -> {
+        var _ = new QueryRun(query, map.root(), id -> {
             Node node = map.load(id);
             nodes.add(node.content());
             return node;

@@ -78,7 +78,7 @@ class ContainedCallsTest {
         @Override
         protected void migrateToVersion(int version, StateMap state) {
             field++;
-            var unused = script.apply(state);
+            var _ = script.apply(state);
         }
 
         @Override

@@ -203,7 +203,7 @@ class KeySupportTest {
             }
         };
 
-        var unused = KEY.on(clientOf(logging)).invoke(CALL);
+        var _ = KEY.on(clientOf(logging)).invoke(CALL);
 
         assertThat(outcomes).containsExactly(Result.Outcome.OK);
         assertThat(refusedOpcodes).isEmpty();
@@ -211,7 +211,7 @@ class KeySupportTest {
 
     @Test
     void aSecondKeyIsNotExecutedEither() {
-        var unused = new CallKey("inner").on(KEY.on(clientOf(new Keyed()))).invoke(CALL);
+        var _ = new CallKey("inner").on(KEY.on(clientOf(new Keyed()))).invoke(CALL);
 
         assertThat(executed).isEmpty();
         assertThat(outcomes).containsExactly(Result.Outcome.REFUSED);

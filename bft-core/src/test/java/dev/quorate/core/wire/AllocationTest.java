@@ -159,9 +159,9 @@ class AllocationTest {
 
     private void assertAllocatesAtMost(long bytes, Bytes frame) {
         assertThat(frame.length()).isLessThanOrEqualTo(CLUSTER.config().limits().maxBatchMessageBytes());
-        long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+        long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
         validate(frame);
-        long after = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+        long after = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
         assertThat(after - before)
                 .as(
                         "bytes allocated for a frame of %d that begins with %s",

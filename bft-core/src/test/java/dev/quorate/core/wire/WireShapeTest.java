@@ -27,52 +27,51 @@ class WireShapeTest {
     @ParameterizedTest
     @EnumSource
     void payloadsHaveTheShapesOfTheSchema(MessageType type) {
-        Descriptor schema =
-                switch (type) {
-                    case REQUEST -> Wire.Request.getDescriptor();
-                    case REPLY -> Wire.Reply.getDescriptor();
-                    case PRE_PREPARE, PREPARE, COMMIT -> Wire.Vote.getDescriptor();
-                    case CHECKPOINT -> Wire.Checkpoint.getDescriptor();
-                    case STATUS -> Wire.Status.getDescriptor();
-                    case STABLE, MIN_STARTS -> Wire.StableCertificate.getDescriptor();
-                    case HANDOVER -> Wire.Handover.getDescriptor();
-                    case MIN_PREPARE -> Wire.MinPrepare.getDescriptor();
-                    case MIN_COMMIT -> Wire.MinCommit.getDescriptor();
-                    case MIN_VIEW_CHANGE -> Wire.MinViewChange.getDescriptor();
-                    case MIN_NEW_VIEW -> Wire.MinNewView.getDescriptor();
-                    case MIN_ACCEPT -> Wire.MinAccept.getDescriptor();
-                    case MIN_BEGIN -> Wire.MinBegin.getDescriptor();
-                    case MIN_PAST -> Wire.MinPast.getDescriptor();
-                    case MIN_STATUS -> Wire.MinStatus.getDescriptor();
-                    case FETCH_LOG -> Wire.FetchLog.getDescriptor();
-                    case READ -> Wire.Read.getDescriptor();
-                    case READ_REPLY -> Wire.ReadReply.getDescriptor();
-                    case COMPLAINT -> Wire.Complaint.getDescriptor();
-                    case CROSS_CHECK -> Wire.CrossCheck.getDescriptor();
-                    case INSPECT -> Wire.Inspect.getDescriptor();
-                    case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
-                    case WATCH -> Wire.Watch.getDescriptor();
-                    case WATCH_REPLY -> Wire.WatchReply.getDescriptor();
-                    case FETCH_ANSWER -> Wire.FetchAnswer.getDescriptor();
-                    case ANSWER_PART -> Wire.AnswerPart.getDescriptor();
-                    case FETCH_BACKUP -> Wire.FetchBackup.getDescriptor();
-                    case BACKUP_PART -> Wire.BackupPart.getDescriptor();
-                    case PROOF_REPLY -> Wire.ProofReply.getDescriptor();
-                    case INSPECTION -> Wire.Inspection.getDescriptor();
-                    case REJOIN -> Wire.Rejoin.getDescriptor();
-                    case REQ_VIEW_CHANGE -> Wire.ReqViewChange.getDescriptor();
-                    case VIEW_CHANGE -> Wire.ViewChange.getDescriptor();
-                    case NEW_VIEW -> Wire.NewView.getDescriptor();
-                    case COMMITTED -> Wire.Committed.getDescriptor();
-                    case FETCH_COMMITTED -> Wire.FetchCommitted.getDescriptor();
-                    case FETCH_BATCH -> Wire.FetchBatch.getDescriptor();
-                    case RESULTS -> Wire.Results.getDescriptor();
-                    case STRIPE -> Wire.Stripe.getDescriptor();
-                    case REQ_CHECKPOINT -> Wire.ReqCheckpoint.getDescriptor();
-                    case FETCH_STATE -> Wire.FetchState.getDescriptor();
-                    case STATE_PART -> Wire.StatePart.getDescriptor();
-                    case BATCH_BODY -> Wire.BatchBody.getDescriptor();
-                };
+        Descriptor schema = switch (type) {
+            case REQUEST -> Wire.Request.getDescriptor();
+            case REPLY -> Wire.Reply.getDescriptor();
+            case PRE_PREPARE, PREPARE, COMMIT -> Wire.Vote.getDescriptor();
+            case CHECKPOINT -> Wire.Checkpoint.getDescriptor();
+            case STATUS -> Wire.Status.getDescriptor();
+            case STABLE, MIN_STARTS -> Wire.StableCertificate.getDescriptor();
+            case HANDOVER -> Wire.Handover.getDescriptor();
+            case MIN_PREPARE -> Wire.MinPrepare.getDescriptor();
+            case MIN_COMMIT -> Wire.MinCommit.getDescriptor();
+            case MIN_VIEW_CHANGE -> Wire.MinViewChange.getDescriptor();
+            case MIN_NEW_VIEW -> Wire.MinNewView.getDescriptor();
+            case MIN_ACCEPT -> Wire.MinAccept.getDescriptor();
+            case MIN_BEGIN -> Wire.MinBegin.getDescriptor();
+            case MIN_PAST -> Wire.MinPast.getDescriptor();
+            case MIN_STATUS -> Wire.MinStatus.getDescriptor();
+            case FETCH_LOG -> Wire.FetchLog.getDescriptor();
+            case READ -> Wire.Read.getDescriptor();
+            case READ_REPLY -> Wire.ReadReply.getDescriptor();
+            case COMPLAINT -> Wire.Complaint.getDescriptor();
+            case CROSS_CHECK -> Wire.CrossCheck.getDescriptor();
+            case INSPECT -> Wire.Inspect.getDescriptor();
+            case FETCH_PROOF -> Wire.FetchProof.getDescriptor();
+            case WATCH -> Wire.Watch.getDescriptor();
+            case WATCH_REPLY -> Wire.WatchReply.getDescriptor();
+            case FETCH_ANSWER -> Wire.FetchAnswer.getDescriptor();
+            case ANSWER_PART -> Wire.AnswerPart.getDescriptor();
+            case FETCH_BACKUP -> Wire.FetchBackup.getDescriptor();
+            case BACKUP_PART -> Wire.BackupPart.getDescriptor();
+            case PROOF_REPLY -> Wire.ProofReply.getDescriptor();
+            case INSPECTION -> Wire.Inspection.getDescriptor();
+            case REJOIN -> Wire.Rejoin.getDescriptor();
+            case REQ_VIEW_CHANGE -> Wire.ReqViewChange.getDescriptor();
+            case VIEW_CHANGE -> Wire.ViewChange.getDescriptor();
+            case NEW_VIEW -> Wire.NewView.getDescriptor();
+            case COMMITTED -> Wire.Committed.getDescriptor();
+            case FETCH_COMMITTED -> Wire.FetchCommitted.getDescriptor();
+            case FETCH_BATCH -> Wire.FetchBatch.getDescriptor();
+            case RESULTS -> Wire.Results.getDescriptor();
+            case STRIPE -> Wire.Stripe.getDescriptor();
+            case REQ_CHECKPOINT -> Wire.ReqCheckpoint.getDescriptor();
+            case FETCH_STATE -> Wire.FetchState.getDescriptor();
+            case STATE_PART -> Wire.StatePart.getDescriptor();
+            case BATCH_BODY -> Wire.BatchBody.getDescriptor();
+        };
         assertThat(Shapes.payload(type).fields()).isEqualTo(kinds(schema));
     }
 

@@ -43,7 +43,7 @@ public final class Application {
 
     /** Signs often enough to load native signatures. */
     private static void work(Toolbox tools) throws InterruptedException {
-        var unused = Span.key("a key of one of Java's classes");
+        var _ = Span.key("a key of one of Java's classes");
         try (Lease lease = tools.lock("leader").acquire(Duration.ofHours(1)).keep()) {
             for (int i = 0; i < 100; i++) {
                 tools.counters().add("calls", lease.fencing());

@@ -66,15 +66,7 @@ class GuestTest {
 
     @Test
     void redeploymentsWorkAndLeaveNoClassLoaderBehind() throws Exception {
-        assertWorks(
-                Container.class,
-                List.of(
-                        "-XX:SoftRefLRUPolicyMSPerMB=0",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:GCLockerRetryAllocationCount=1000"),
-                "5",
-                folder(),
-                "works");
+        assertWorks(Container.class, List.of("-XX:SoftRefLRUPolicyMSPerMB=0"), "5", folder(), "works");
     }
 
     @Test

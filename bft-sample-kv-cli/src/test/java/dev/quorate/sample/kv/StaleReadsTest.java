@@ -48,7 +48,7 @@ class StaleReadsTest {
         @Override
         protected ReadResult read(Operation operation, StateMap state) throws FormatException {
             ReadResult truth = store.read(operation, state);
-            byte[] first = firstAnswers.computeIfAbsent(operation.bytes(), unused -> truth.value());
+            byte[] first = firstAnswers.computeIfAbsent(operation.bytes(), _ -> truth.value());
             lies.addAndGet(Arrays.equals(first, truth.value()) ? 0 : 1);
             return new ReadResult(first, truth.lastChanged());
         }

@@ -37,23 +37,16 @@ record Entries(StateMap map, long maxStoreBytes) {
         if (map.size() == 0) {
             map.put(LAST_REMOVAL, KvLayout.value(SequenceNumber.ZERO, Bytes.EMPTY));
         }
-        if (operation instanceof Put put) {
-            return put(put.key(), put.value(), at) ? new Done() : FULL;
-        } else if (operation instanceof Get get) {
-            return new Value(get(get.key()));
-        } else if (operation instanceof Delete delete) {
-            return new Applied(delete(delete.key(), at));
-        } else if (operation instanceof CompareAndSet cas) {
-            return compareAndSet(cas, at);
-        } else if (operation instanceof Scan scan) {
-            return scan(scan, written -> {});
-        } else if (operation instanceof Noop noop) {
-            return new Padding(Bytes.wrap(new byte[noop.resultBytes()]));
-        } else if (operation instanceof Fill fill) {
-            return fill(fill, at);
-        } else {
-            return new Count(count());
-        }
+        return switch (operation) {
+            case Put put -> put(put.key(), put.value(), at) ? new Done() : FULL;
+            case Get get -> new Value(get(get.key()));
+            case Delete delete -> new Applied(delete(delete.key(), at));
+            case CompareAndSet cas -> compareAndSet(cas, at);
+            case Scan scan -> scan(scan, written -> {});
+            case Noop noop -> new Padding(Bytes.wrap(new byte[noop.resultBytes()]));
+            case Fill fill -> fill(fill, at);
+            default -> new Count(count());
+        };
     }
 
     /** A value with the position of its last change. An absent key has not changed since the last removal of any key. */

@@ -113,7 +113,7 @@ public final class KvClient implements AutoCloseable {
     public CompletableFuture<MapChanges> watch(KeyRange keys, SequenceNumber after, Duration wait) {
         CompletableFuture<MapChanges> ofMap = client.watch(inMap(keys), after, wait);
         CompletableFuture<MapChanges> ofStore = ofMap.thenApply(KvClient::ofStore);
-        CompletableFuture<MapChanges> unused = ofStore.whenComplete((told, failure) -> ofMap.cancel(false));
+        CompletableFuture<MapChanges> _ = ofStore.whenComplete((told, failure) -> ofMap.cancel(false));
         return ofStore;
     }
 

@@ -44,12 +44,11 @@ public final class Bank extends MapService {
     @Override
     protected ReadResult read(Operation operation, StateMap state) throws OperationRefusedException {
         String[] words = operation.asString().split(" ", -1);
-        String result =
-                switch (words[0]) {
-                    case "balance" -> Long.toString(balance(state, words[1]));
-                    case "list" -> list(state, words[1]);
-                    default -> throw new OperationRefusedException("unknown operation");
-                };
+        String result = switch (words[0]) {
+            case "balance" -> Long.toString(balance(state, words[1]));
+            case "list" -> list(state, words[1]);
+            default -> throw new OperationRefusedException("unknown operation");
+        };
         return ReadResult.of(result.getBytes(UTF_8));
     }
 

@@ -91,7 +91,7 @@ final class Improvise implements Behaviour {
         if (sent.isEmpty() || type.proof() == MessageType.Proof.UI || random.chance(0.7)) {
             sent.add(original);
         }
-        return sent;
+        return List.copyOf(sent);
     }
 
     @Override

@@ -89,17 +89,16 @@ final class NodeLies implements Behaviour {
     /** A request like a true one: for its nodes again, for one of them many times, or for nodes that nobody has. */
     private static FetchState request(FetchState truth, ReplicaId sender, Randomness random) {
         NodeId one = random.pick(truth.nodes());
-        List<NodeId> nodes =
-                switch (random.below(4)) {
-                    case 0 -> truth.nodes();
-                    case 1 ->
-                        Collections.nCopies(
-                                (int) random.skewed(
-                                        1, Math.min(FetchState.MAX_NODES, Node.MAX_BYTES / Math.max(1, one.length()))),
-                                one);
-                    case 2 -> List.of(one, invented(0, random));
-                    default -> List.of(invented(random.pick(List.of(0, 1, 4_000, Node.MAX_BYTES)), random));
-                };
+        List<NodeId> nodes = switch (random.below(4)) {
+            case 0 -> truth.nodes();
+            case 1 ->
+                Collections.nCopies(
+                        (int) random.skewed(
+                                1, Math.min(FetchState.MAX_NODES, Node.MAX_BYTES / Math.max(1, one.length()))),
+                        one);
+            case 2 -> List.of(one, invented(0, random));
+            default -> List.of(invented(random.pick(List.of(0, 1, 4_000, Node.MAX_BYTES)), random));
+        };
         SequenceNumber at =
                 random.chance(0.5) ? truth.sequenceNumber() : Mutations.near(truth.sequenceNumber(), random);
         return new FetchState(sender, at, random.pick(List.of(0, truth.part(), Integer.MAX_VALUE)), nodes);

@@ -113,7 +113,7 @@ final class OrderNullBatches implements Behaviour {
                 all.addAll(toAll(new Commit(self, view, proposed, batch.digest())));
             }
         }
-        return all;
+        return List.copyOf(all);
     }
 
     private List<Outgoing> toAll(Message message) {

@@ -51,7 +51,7 @@ final class PadStream implements Behaviour {
                 all.add(Outgoing.of(adversary.random().pick(adversary.others()), seal(padding, adversary)));
             }
         });
-        return all;
+        return List.copyOf(all);
     }
 
     /** A backup repeats its vote. A primary would be replaced for that, so it proposes at position 0, which is always settled. */

@@ -57,7 +57,7 @@ final class Repropose implements Behaviour {
             all.add(original);
         }
         lastChanged.ifPresent(changed -> all.add(original.saying(changed)));
-        return all;
+        return List.copyOf(all);
     }
 
     private Verified<PrePrepare> instead(PrePrepare proposal, Adversary adversary) {

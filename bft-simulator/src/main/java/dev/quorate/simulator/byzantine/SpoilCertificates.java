@@ -38,17 +38,15 @@ final class SpoilCertificates implements Behaviour {
 
     private static Optional<Message> spoiled(ReplicaMessage message, Adversary adversary) {
         ReplicaId self = adversary.self();
-        if (message instanceof Stable stable) {
-            return spoiled(stable.certificate(), adversary).map(odd -> new Stable(self, odd));
-        } else if (message instanceof Handover end) {
-            return spoiled(end.certificate(), adversary).map(odd -> new Handover(self, odd, end.configuration()));
-        } else if (message instanceof MinStarts starts) {
-            return spoiled(starts.certificate(), adversary).map(odd -> new MinStarts(self, odd));
-        } else if (message instanceof ViewChange left) {
-            return spoiled(left.stable(), adversary)
-                    .map(odd -> new ViewChange(self, left.view(), odd, left.prepared()));
-        }
-        return Optional.empty();
+        return switch (message) {
+            case Stable stable -> spoiled(stable.certificate(), adversary).map(odd -> new Stable(self, odd));
+            case Handover end ->
+                spoiled(end.certificate(), adversary).map(odd -> new Handover(self, odd, end.configuration()));
+            case MinStarts starts -> spoiled(starts.certificate(), adversary).map(odd -> new MinStarts(self, odd));
+            case ViewChange left ->
+                spoiled(left.stable(), adversary).map(odd -> new ViewChange(self, left.view(), odd, left.prepared()));
+            default -> Optional.empty();
+        };
     }
 
     /** Empty for the certificate with which an epoch begins, which has no votes. */

@@ -95,12 +95,11 @@ final class StreamLies {
 
         private Verified<Checkpoint> lie(Checkpoint truth, Adversary adversary) {
             List<StreamPosition> positions = new ArrayList<>();
-            int kind =
-                    switch (wrong) {
-                        case ANY -> adversary.random().below(4);
-                        case FIRST -> 0;
-                        case OF_INVENTED_EPOCHS -> 4;
-                    };
+            int kind = switch (wrong) {
+                case ANY -> adversary.random().below(4);
+                case FIRST -> 0;
+                case OF_INVENTED_EPOCHS -> 4;
+            };
             for (int i = 0; i < truth.streams().size(); i++) {
                 positions.add(lie(kind, new ReplicaId(i), truth.streams().get(i), adversary.random()));
             }

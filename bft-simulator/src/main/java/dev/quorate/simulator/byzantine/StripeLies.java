@@ -120,7 +120,7 @@ final class StripeLies {
                 }
                 bursts++;
             }
-            return flood;
+            return List.copyOf(flood);
         }
     }
 

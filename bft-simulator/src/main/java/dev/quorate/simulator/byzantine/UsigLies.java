@@ -89,7 +89,7 @@ final class UsigLies {
             if (random.chance(0.7)) {
                 all.add(random.below(all.size() + 1), original);
             }
-            return all;
+            return List.copyOf(all);
         }
 
         private static MinPrepare vary(MinPrepare p, Randomness random) {
@@ -193,7 +193,7 @@ final class UsigLies {
                     all.addAll(random.below(all.size() + 1), toSome(begin(v, adversary), adversary));
                 }
             }
-            return all;
+            return List.copyOf(all);
         }
 
         private static Verified<MinViewChange> sayLeft(View view, Adversary adversary) {

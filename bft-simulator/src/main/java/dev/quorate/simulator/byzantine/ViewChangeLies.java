@@ -179,12 +179,11 @@ final class ViewChangeLies {
         @Override
         public List<Outgoing> idle(Adversary adversary) {
             Randomness random = adversary.random();
-            View view =
-                    switch (random.below(3)) {
-                        case 0 -> highest.next();
-                        case 1 -> new View(highest.number() + random.between(1, 10));
-                        default -> new View(random.skewed(1, HUGE));
-                    };
+            View view = switch (random.below(3)) {
+                case 0 -> highest.next();
+                case 1 -> new View(highest.number() + random.between(1, 10));
+                default -> new View(random.skewed(1, HUGE));
+            };
             boolean isMinBft = adversary.config().protocol() == Protocol.MINBFT;
             Message demand = random.chance(isMinBft ? 0.95 : 0.6)
                     ? new ReqViewChange(adversary.self(), view)

@@ -16,18 +16,19 @@ import java.util.List;
 final class VoteForAll implements Behaviour {
     @Override
     public List<Outgoing> received(Verified<? extends Message> message, Adversary adversary) {
-        if (message.message() instanceof Prepare p) {
-            return vote(new Peer.OfReplica(p.replica()), p.view(), p.sequenceNumber(), p.digest(), adversary);
-        } else if (message.message() instanceof Commit c) {
-            return vote(new Peer.OfReplica(c.replica()), c.view(), c.sequenceNumber(), c.digest(), adversary);
-        } else if (message.message() instanceof PrePrepare p) {
-            List<Outgoing> votes = new ArrayList<>();
-            for (Peer other : adversary.others()) {
-                votes.addAll(vote(other, p.view(), p.sequenceNumber(), p.digest(), adversary));
+        return switch (message.message()) {
+            case Prepare p ->
+                vote(new Peer.OfReplica(p.replica()), p.view(), p.sequenceNumber(), p.digest(), adversary);
+            case Commit c -> vote(new Peer.OfReplica(c.replica()), c.view(), c.sequenceNumber(), c.digest(), adversary);
+            case PrePrepare p -> {
+                List<Outgoing> votes = new ArrayList<>();
+                for (Peer other : adversary.others()) {
+                    votes.addAll(vote(other, p.view(), p.sequenceNumber(), p.digest(), adversary));
+                }
+                yield List.copyOf(votes);
             }
-            return votes;
-        }
-        return List.of();
+            default -> List.of();
+        };
     }
 
     private static List<Outgoing> vote(Peer to, View view, SequenceNumber at, Digest digest, Adversary adversary) {

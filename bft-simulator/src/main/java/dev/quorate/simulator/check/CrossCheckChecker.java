@@ -51,7 +51,7 @@ public final class CrossCheckChecker {
     /** The driver has taken a message from the channel of a peer. */
     public void onHandled(ReplicaId peer, Message message, boolean reachedProtocol) {
         if (message instanceof CrossCheck check) {
-            boolean unused = contradicts(check.declarations()) ? mismatched.add(peer) : mismatched.remove(peer);
+            var _ = contradicts(check.declarations()) ? mismatched.add(peer) : mismatched.remove(peer);
             world.judged(Invariant.CROSS_CHECKS);
             judgeTrouble(check);
         } else if (mismatched.contains(peer) && message instanceof Handover) {

@@ -83,30 +83,23 @@ public final class NoEquivocationChecker implements Checker {
                 return twice;
             }
         }
-        if (message instanceof PrePrepare m) {
-            return vote(said, word, "proposal", m.view(), m.sequenceNumber(), m.digest());
-        } else if (message instanceof Prepare m) {
-            return vote(said, word, "PREPARE", m.view(), m.sequenceNumber(), m.digest());
-        } else if (message instanceof Commit m) {
-            return vote(said, word, "COMMIT", m.view(), m.sequenceNumber(), m.digest());
-        } else if (message instanceof MinPrepare m) {
-            return vote(said, word, "proposal", m.view(), m.sequenceNumber(), m.digest());
-        } else if (message instanceof MinCommit m) {
-            MinPrepare prepare = m.prepare();
-            return vote(said, word, "COMMIT", prepare.view(), prepare.sequenceNumber(), prepare.digest());
-        } else if (message instanceof ViewChange m) {
-            return left(said, word, m.view(), said.message());
-        } else if (message instanceof MinViewChange m) {
-            return left(said, word, m.view(), m);
-        } else if (message instanceof NewView m) {
-            return once(said, word, new Topic("NEW-VIEW", m.view().number(), 0), said.message());
-        } else if (message instanceof MinNewView m) {
-            return once(said, word, new Topic("NEW-VIEW", m.view().number(), 0), m);
-        } else if (message instanceof Checkpoint m) {
-            return once(
-                    said, word, new Topic("CHECKPOINT", 0, m.sequenceNumber().value()), m.root());
-        }
-        return Optional.empty();
+        return switch (message) {
+            case PrePrepare m -> vote(said, word, "proposal", m.view(), m.sequenceNumber(), m.digest());
+            case Prepare m -> vote(said, word, "PREPARE", m.view(), m.sequenceNumber(), m.digest());
+            case Commit m -> vote(said, word, "COMMIT", m.view(), m.sequenceNumber(), m.digest());
+            case MinPrepare m -> vote(said, word, "proposal", m.view(), m.sequenceNumber(), m.digest());
+            case MinCommit m -> {
+                MinPrepare prepare = m.prepare();
+                yield vote(said, word, "COMMIT", prepare.view(), prepare.sequenceNumber(), prepare.digest());
+            }
+            case ViewChange m -> left(said, word, m.view(), said.message());
+            case MinViewChange m -> left(said, word, m.view(), m);
+            case NewView m -> once(said, word, new Topic("NEW-VIEW", m.view().number(), 0), said.message());
+            case MinNewView m -> once(said, word, new Topic("NEW-VIEW", m.view().number(), 0), m);
+            case Checkpoint m ->
+                once(said, word, new Topic("CHECKPOINT", 0, m.sequenceNumber().value()), m.root());
+            default -> Optional.empty();
+        };
     }
 
     /** In a stream, the counters say what came first. Otherwise the order of the observations does. */

@@ -179,22 +179,19 @@ public final class RepeatsChecker {
     }
 
     private static Object body(Message message) {
-        if (message instanceof PrePrepare proposal) {
-            return proposal.digest();
-        } else if (message instanceof MinPrepare proposal) {
-            return proposal.digest();
-        } else if (message instanceof BatchBody fetched) {
-            return fetched.batch().digest();
-        } else if (message instanceof StatePart part) {
-            return List.of(
-                    part.sequenceNumber(),
-                    part.part(),
-                    part.nodes(),
-                    part.content().length());
-        } else if (message instanceof Request request) {
-            return request.id();
-        }
-        return message instanceof Reply reply ? reply.request() : message;
+        return switch (message) {
+            case PrePrepare proposal -> proposal.digest();
+            case MinPrepare proposal -> proposal.digest();
+            case BatchBody fetched -> fetched.batch().digest();
+            case StatePart part ->
+                List.of(
+                        part.sequenceNumber(),
+                        part.part(),
+                        part.nodes(),
+                        part.content().length());
+            case Request request -> request.id();
+            default -> message instanceof Reply reply ? reply.request() : message;
+        };
     }
 
     private void fail(String what, SimEvent.Delivered frame, List<Copy> earlier) {

@@ -58,7 +58,7 @@ public final class ServiceModel implements DeterministicModel<Bytes> {
         this.service = newService.get();
         this.runner = new ServiceRunner(service, rules, version);
         // The model fires no timers. Polling once tells MapTimers that no wrapper hides them.
-        var unused = service.timerSource().flatMap(TimerSource::earliest);
+        var _ = service.timerSource().flatMap(TimerSource::earliest);
         this.keyOf = keyOf;
         this.initial = snapshot();
     }

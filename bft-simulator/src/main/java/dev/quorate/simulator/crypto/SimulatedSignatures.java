@@ -84,7 +84,7 @@ public sealed class SimulatedSignatures implements SignatureScheme {
                 return signature(signingKey, message);
             }
 
-            /** A quarter of all keys, so that runs mix both forms of signatures. */
+            // A quarter of all keys, so that runs mix both forms of signatures.
             @Override
             public boolean isExternal() {
                 return key.encoded().at(0) % 4 == 0;

@@ -111,6 +111,6 @@ final class ChildJvm {
         if (children != null) {
             Arrays.stream(children).forEach(ChildJvm::delete);
         }
-        var unused = file.delete();
+        var _ = file.delete();
     }
 }

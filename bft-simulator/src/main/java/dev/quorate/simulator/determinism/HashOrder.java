@@ -53,7 +53,7 @@ final class HashOrder {
             }
         }
         for (int i = 0; constants != null && i < constants.length; i++) {
-            var unused = System.identityHashCode(constants[isAscending ? i : constants.length - 1 - i]);
+            var _ = System.identityHashCode(constants[isAscending ? i : constants.length - 1 - i]);
         }
     }
 }

@@ -62,7 +62,7 @@ final class Variables {
     }
 
     void install() throws ReflectiveOperationException {
-        var unused = reader(); // Initialises the JDK's classes for this, which read properties too.
+        var _ = reader(); // Initialises the JDK's classes for this, which read properties too.
         JdkInternals.setEnvironment(new WatchedEnvironment());
         Properties properties = new WatchedProperties();
         properties.putAll(System.getProperties());

@@ -12,6 +12,7 @@ import java.util.BitSet;
  * <p>Both sides share the sectors that are equal: a log is written once and looked at rarely, so that making room for it, or
  * syncing it, has to cost next to nothing.
  */
+@SuppressWarnings("ReferenceEquality") // Unchanged sectors are shared.
 final class Content {
     static final int SECTOR_BYTES = 512;
 

@@ -135,16 +135,15 @@ final class RandomFaults {
     }
 
     private static void add(PlanBuilder plan, Kind kind, List<Peer> group, Randomness random) {
-        int strength =
-                switch (kind) {
-                    case SLOW_LINKS, SLOW_DISK -> random.between(2, 50);
-                    case LOSSY_LINKS -> random.between(5, 95);
-                    case CRASH -> random.chance(0.5) ? 0 : (int) random.skewed(1, 500);
-                    case TORN_WRITE -> random.chance(0.5) ? random.below(8) : (int) random.skewed(1, 300);
-                    case FAILING_DISK -> random.chance(0.5) ? 0 : random.below(30);
-                    case FULL_DISK -> random.chance(0.5) ? 0 : random.below(100_000);
-                    default -> 0;
-                };
+        int strength = switch (kind) {
+            case SLOW_LINKS, SLOW_DISK -> random.between(2, 50);
+            case LOSSY_LINKS -> random.between(5, 95);
+            case CRASH -> random.chance(0.5) ? 0 : (int) random.skewed(1, 500);
+            case TORN_WRITE -> random.chance(0.5) ? random.below(8) : (int) random.skewed(1, 300);
+            case FAILING_DISK -> random.chance(0.5) ? 0 : random.below(30);
+            case FULL_DISK -> random.chance(0.5) ? 0 : random.below(100_000);
+            default -> 0;
+        };
         plan.add(
                 kind,
                 random.between(0, plan.phaseNanos),

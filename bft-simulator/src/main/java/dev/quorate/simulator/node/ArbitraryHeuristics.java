@@ -42,25 +42,24 @@ public final class ArbitraryHeuristics implements CoreFactory {
     public ReplicaCore replica(ClusterConfig config, Identity identity, ReplicatedService service, ReplicaUsig usig) {
         ReplicaCore core = PRODUCTION.replica(config, identity, service, usig);
         boolean predicts = core.service().predicts();
-        ReplicaProtocol protocol =
-                switch (config.protocol()) {
-                    case PBFT ->
-                        new PbftReplica(config, core.id(), core.sealer(), predicts, new PbftParts() {
-                            @Override
-                            public PrimaryMonitor monitor(
-                                    ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
-                                return new Judge(of, readings, views, effects);
-                            }
-                        });
-                    case MINBFT ->
-                        new MinBftReplica(config, core.id(), core.sealer(), predicts, new MinBftParts() {
-                            @Override
-                            public PrimaryMonitor monitor(
-                                    ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
-                                return new Judge(of, readings, views, effects);
-                            }
-                        });
-                };
+        ReplicaProtocol protocol = switch (config.protocol()) {
+            case PBFT ->
+                new PbftReplica(config, core.id(), core.sealer(), predicts, new PbftParts() {
+                    @Override
+                    public PrimaryMonitor monitor(
+                            ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
+                        return new Judge(of, readings, views, effects);
+                    }
+                });
+            case MINBFT ->
+                new MinBftReplica(config, core.id(), core.sealer(), predicts, new MinBftParts() {
+                    @Override
+                    public PrimaryMonitor monitor(
+                            ClusterConfig of, Readings readings, Synchronizer views, Effects effects) {
+                        return new Judge(of, readings, views, effects);
+                    }
+                });
+        };
         return new ReplicaCore(core.id(), core.validator(), protocol, core.service(), core.sealer());
     }
 

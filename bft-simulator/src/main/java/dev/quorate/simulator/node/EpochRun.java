@@ -166,7 +166,7 @@ final class EpochRun implements Network {
     /** The channel to a machine stands again, or has broken. Only those to the replicas of this epoch matter. */
     void onChannel(Peer machine, boolean stands) {
         if (places.memberAt(machine).orElse(null) instanceof Peer.OfReplica peer) {
-            boolean unused = stands ? lost.remove(machine) : lost.add(machine);
+            var _ = stands ? lost.remove(machine) : lost.add(machine);
             if (stands) {
                 rounds.greeting().ifPresent(frame -> world.network().send(new Packet(replica.peer(), frame), machine));
             }

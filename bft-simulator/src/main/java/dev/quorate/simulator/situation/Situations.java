@@ -64,55 +64,55 @@ public final class Situations {
     public void noticed(ReplicaId machine, Notice notice) {
         Standing replica = at(machine);
         replica.map.noticed(notice);
-        if (notice instanceof Notice.StateTransferStarted) {
-
-            replica.transfers = true;
-        } else if (notice instanceof Notice.StateTransferFinished) {
-            replica.reaches(Situation.DIVERGENCE_REPAIRED, replica.diverged);
-            replica.transfers = false;
-            replica.diverged = false;
-        } else if (notice instanceof Notice.Diverged) {
-            replica.reaches(Situation.PRIMARY_DIVERGES, replica.leadsOn(machine));
-            replica.diverged = true;
-        } else if (notice instanceof Notice.RejoinExecuted rejoin) {
-            replica.reaches(
-                    Situation.REJOINS_MEET, replica.rejoiner != null && !replica.rejoiner.equals(rejoin.replica()));
-            replica.rejoiner = rejoin.replica();
-        } else {
-            replica.reaches(
-                    Situation.TRANSFER_OVERTAKEN, replica.transfers && notice instanceof Notice.CheckpointStable);
-            replica.reaches(Situation.WRONG_STATE_NAMED, notice instanceof Notice.WrongState);
-            replica.reaches(Situation.CHECKPOINTS_STALL, notice instanceof Notice.CheckpointsStall);
-            replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);
-            replica.reaches(Situation.RESULTS_EXPIRED, notice instanceof Notice.ResultsExpired);
-            replica.reaches(Situation.REQUEST_SKIPPED, notice instanceof Notice.RequestSkipped);
-            replica.reaches(
-                    Situation.REQUEST_EXPIRES,
-                    notice instanceof Notice.RequestExpired expired
-                            && expired.kind().isCall());
-            views.noticed(replica, notice);
+        switch (notice) {
+            case Notice.StateTransferStarted _ -> replica.transfers = true;
+            case Notice.StateTransferFinished _ -> {
+                replica.reaches(Situation.DIVERGENCE_REPAIRED, replica.diverged);
+                replica.transfers = false;
+                replica.diverged = false;
+            }
+            case Notice.Diverged _ -> {
+                replica.reaches(Situation.PRIMARY_DIVERGES, replica.leadsOn(machine));
+                replica.diverged = true;
+            }
+            case Notice.RejoinExecuted rejoin -> {
+                replica.reaches(
+                        Situation.REJOINS_MEET, replica.rejoiner != null && !replica.rejoiner.equals(rejoin.replica()));
+                replica.rejoiner = rejoin.replica();
+            }
+            default -> {
+                replica.reaches(
+                        Situation.TRANSFER_OVERTAKEN, replica.transfers && notice instanceof Notice.CheckpointStable);
+                replica.reaches(Situation.WRONG_STATE_NAMED, notice instanceof Notice.WrongState);
+                replica.reaches(Situation.CHECKPOINTS_STALL, notice instanceof Notice.CheckpointsStall);
+                replica.reaches(Situation.ORDERLY_STOP, notice instanceof Notice.ReadyToStop);
+                replica.reaches(Situation.RESULTS_EXPIRED, notice instanceof Notice.ResultsExpired);
+                replica.reaches(Situation.REQUEST_SKIPPED, notice instanceof Notice.RequestSkipped);
+                replica.reaches(
+                        Situation.REQUEST_EXPIRES,
+                        notice instanceof Notice.RequestExpired expired
+                                && expired.kind().isCall());
+                views.noticed(replica, notice);
+            }
         }
     }
 
     /** A correct replica or client shows something. */
     public void observe(Observation observation) {
-        if (observation instanceof Observation.StatusSampled sampled) {
-            sampled(at(sampled.replica()), sampled.status());
-        } else if (observation instanceof Observation.Said said) {
-            sent(at(said.replica()), said.message().message());
-        } else if (observation instanceof Observation.Restarted restarted) {
-            restarted(at(restarted.replica()));
-        } else if (observation instanceof Observation.InEpoch entered) {
-            entered(at(entered.replica()), entered.config());
-        } else if (observation instanceof Observation.Rejoined rejoined) {
-            at(rejoined.replica()).reaches(Situation.REJOINED);
-        } else if (observation instanceof Observation.Completed completed) {
-            completed(completed);
-        } else {
-            observeLaggards(observation);
-            observeMap(observation);
-            observeSpared(observation);
-            observeFlow(observation);
+        switch (observation) {
+            case Observation.StatusSampled sampled -> sampled(at(sampled.replica()), sampled.status());
+            case Observation.Said said ->
+                sent(at(said.replica()), said.message().message());
+            case Observation.Restarted restarted -> restarted(at(restarted.replica()));
+            case Observation.InEpoch entered -> entered(at(entered.replica()), entered.config());
+            case Observation.Rejoined rejoined -> at(rejoined.replica()).reaches(Situation.REJOINED);
+            case Observation.Completed completed -> completed(completed);
+            default -> {
+                observeLaggards(observation);
+                observeMap(observation);
+                observeSpared(observation);
+                observeFlow(observation);
+            }
         }
     }
 

@@ -43,7 +43,7 @@ class LinearizabilityPropertiesTest {
                 builder.invoke(0, invoked, operation(random, true));
                 open.add(invoked++);
             } else {
-                int ticket = open.remove(random.nextInt(open.size()));
+                int ticket = open.remove(/* index */ random.nextInt(open.size()));
                 if (random.nextInt(4) == 0) {
                     builder.giveUp(0, ticket);
                 } else {

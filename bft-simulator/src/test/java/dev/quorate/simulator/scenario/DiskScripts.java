@@ -94,12 +94,11 @@ public final class DiskScripts {
     /** Damages the payload of an entry of the newest segment. */
     private static void damageLog(SimReplica replica, Place place) {
         List<Integer> groups = groups(replica.disk());
-        int group =
-                switch (place) {
-                    case HEAD -> 0;
-                    case MIDDLE -> groups.size() / 2;
-                    case NEWEST -> groups.size() - 1;
-                };
+        int group = switch (place) {
+            case HEAD -> 0;
+            case MIDDLE -> groups.size() / 2;
+            case NEWEST -> groups.size() - 1;
+        };
         replica.damaged();
         replica.disk().flip(newestLog(replica.disk()), groups.get(group) + ENTRY_HEADER + 1, 1);
     }

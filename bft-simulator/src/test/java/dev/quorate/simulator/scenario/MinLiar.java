@@ -173,15 +173,13 @@ final class MinLiar {
     }
 
     private Optional<Verified<? extends ReplicaMessage>> answer(Verified<ReplicaMessage> heard) {
-        if (heard.message() instanceof MinAccept accept) {
-            return Optional.of(same(accept));
-        } else if (heard.message() instanceof MinPrepare prepare) {
-            return Optional.of(say(new MinCommit(self.id(), prepare.header(), heard.ui())));
-        } else if (heard.message() instanceof Checkpoint c) {
-            return Optional.of(
-                    self.seal(new Checkpoint(self.id(), c.sequenceNumber(), c.root(), c.streams(), c.next())));
-        }
-        return Optional.empty();
+        return switch (heard.message()) {
+            case MinAccept accept -> Optional.of(same(accept));
+            case MinPrepare prepare -> Optional.of(say(new MinCommit(self.id(), prepare.header(), heard.ui())));
+            case Checkpoint c ->
+                Optional.of(self.seal(new Checkpoint(self.id(), c.sequenceNumber(), c.root(), c.streams(), c.next())));
+            default -> Optional.empty();
+        };
     }
 
     /** Waits for what a replica proposes at a position of a view. */

@@ -311,18 +311,13 @@ public final class NetworkScripts {
     }
 
     private static boolean isOfViewZero(Message message) {
-        View view;
-        if (message instanceof PrePrepare p) {
-            view = p.view();
-        } else if (message instanceof Prepare p) {
-            view = p.view();
-        } else if (message instanceof Commit c) {
-            view = c.view();
-        } else if (message instanceof MinPrepare p) {
-            view = p.view();
-        } else {
-            view = ((MinCommit) message).prepare().view();
-        }
+        View view = switch (message) {
+            case PrePrepare p -> p.view();
+            case Prepare p -> p.view();
+            case Commit c -> c.view();
+            case MinPrepare p -> p.view();
+            default -> ((MinCommit) message).prepare().view();
+        };
         return view.equals(View.ZERO);
     }
 

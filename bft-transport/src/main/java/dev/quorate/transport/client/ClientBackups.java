@@ -70,7 +70,7 @@ final class ClientBackups implements BackupChannel {
     public SequenceNumber order(ClusterConfig config) throws InterruptedException {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         Bytes fingerprint = config.fingerprint().toBytes();
-        var unused = calls.start(result, () -> driver.orderBackup(fingerprint, result));
+        var _ = calls.start(result, () -> driver.orderBackup(fingerprint, result));
         SequenceNumber at =
                 new SequenceNumber(ByteBuffer.wrap(Blocking.get(result)).getLong());
         abandon = () -> RunningBackup.abandon(this, config, at);

@@ -285,7 +285,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
         }
         CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
         return calls.start(result, () -> {
-            var unused = loop.schedule(() -> result.completeExceptionally(refusal.direct()), 1, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> result.completeExceptionally(refusal.direct()), 1, TimeUnit.MILLISECONDS);
         });
     }
 
@@ -406,10 +406,10 @@ public final class ClientRuntime implements BftClient, SigningClient {
         List<OpenCalls.Call> lastCalls = calls.close(Failures.of(Reason.CLOSED));
         session.abandonSigner();
         calls.execute(() -> {
-            CompletableFuture<Void> unused = session.close(lastCalls).thenRun(() -> disconnected.complete(null));
+            CompletableFuture<Void> _ = session.close(lastCalls).thenRun(() -> disconnected.complete(null));
         });
         if (threads.inEventLoop()) {
-            CompletableFuture<Void> unused = disconnected.thenRun(this::release);
+            CompletableFuture<Void> _ = disconnected.thenRun(this::release);
             return;
         }
         if (!lastCalls.isEmpty()) {
@@ -423,7 +423,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
         List<Runnable> left = new ArrayList<>();
         calls.failAll(Failures.of(Reason.CLOSED), left::add);
         if (!left.isEmpty()) { // The event loop is blocked, perhaps by a callback that these calls have, too.
-            var unused = Blocking.runAside("quorate-client-closer", () -> left.forEach(Runnable::run), STOP_TIMEOUT);
+            var _ = Blocking.runAside("quorate-client-closer", () -> left.forEach(Runnable::run), STOP_TIMEOUT);
         }
         disconnected.complete(null);
         threads.watchdog().remove(watched);

@@ -86,7 +86,7 @@ final class ClientThreads {
         if (!inEventLoop()) {
             // Netty's own wait holds a monitor, which pins a virtual thread.
             CompletableFuture<Void> ended = new CompletableFuture<>();
-            var unused = end.addListener(any -> ended.complete(null));
+            var _ = end.addListener(any -> ended.complete(null));
             Blocking.awaitUninterruptibly(ended, Duration.ofMillis(STOP_TIMEOUT_MILLIS));
         }
     }

@@ -150,7 +150,7 @@ final class NettySession {
     /** Has the replicas change their configuration; {@code inForce} completes when they have. */
     void change(SignedChange change, CompletableFuture<ClusterConfig> inForce) {
         CompletableFuture<byte[]> ended = new CompletableFuture<>();
-        CompletableFuture<Boolean> unused = ended.handle((done, failure) ->
+        CompletableFuture<Boolean> _ = ended.handle((done, failure) ->
                 failure == null ? inForce.complete(cluster) : inForce.completeExceptionally(failure));
         startGathered();
         start(ended, ticket -> guard(() -> driver.change(ticket, change)));
@@ -165,7 +165,7 @@ final class NettySession {
         if (gathered.size() == 1
                 && invocations.size() > 1
                 && driver.core().sealer().hasExternalKey()) {
-            Future<?> unused = loop.schedule(this::startGathered, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(this::startGathered, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         } else if (gathered.size() == 1) {
             loop.execute(this::startGathered);
         }
@@ -231,7 +231,7 @@ final class NettySession {
         watches.add(ticket, result);
         handleNext(new ClientEvent.Watch(ticket, range, after, wait));
         // The caller may cancel the future, or complete it in another way.
-        CompletableFuture<MapChanges> unused = result.whenComplete((told, failure) -> afterCalls.execute(
+        CompletableFuture<MapChanges> _ = result.whenComplete((told, failure) -> afterCalls.execute(
                 () -> watches.take(ticket).ifPresent(open -> handle(new ClientEvent.CancelWatch(ticket)))));
     }
 
@@ -257,7 +257,7 @@ final class NettySession {
         if (!result.isCancelled()) {
             start(result, step.andThen(ticket -> {
                 // Not whenComplete, whose own future would wrap each failure in a new exception.
-                CompletableFuture<Void> unused = result.handle((value, failure) -> {
+                CompletableFuture<Void> _ = result.handle((value, failure) -> {
                     if (result.isCancelled()) {
                         withdrawals.incrementAndGet();
                         afterCalls.execute(() -> withdraw(ticket));
@@ -313,7 +313,7 @@ final class NettySession {
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 lastCalls.stream().map(OpenCalls.Call::result).toArray(CompletableFuture<?>[]::new));
         Future<?> timer = loop.schedule(() -> ended.complete(null), LAST_CALLS.toNanos(), TimeUnit.NANOSECONDS);
-        CompletableFuture<Void> unused = ended.whenComplete((all, failure) -> afterCalls.execute(() -> {
+        CompletableFuture<Void> _ = ended.whenComplete((all, failure) -> afterCalls.execute(() -> {
             cancel(timer);
             free(why);
         }));
@@ -325,7 +325,7 @@ final class NettySession {
         if (!disconnected.isDone()) {
             failAll(why);
             CompletableFuture<byte[]> freed = new CompletableFuture<>();
-            CompletableFuture<byte[]> unused = freed.whenComplete((result, failure) -> {
+            CompletableFuture<byte[]> _ = freed.whenComplete((result, failure) -> {
                 List.copyOf(connections.values()).forEach(Connection::flushNow); // The ends of watches and backups.
                 disconnect();
             });

@@ -61,7 +61,7 @@ final class OpenCalls implements Executor {
 
     /** Has the event loop run {@code step}, which is to complete {@code result}. Returns {@code result}. */
     <T> CompletableFuture<T> start(CompletableFuture<T> result, Runnable step) {
-        CompletableFuture<Boolean> unused = result.handle((value, failure) -> open.remove(result));
+        CompletableFuture<Boolean> _ = result.handle((value, failure) -> open.remove(result));
         open.add(result);
         if (end.get() == null) {
             execute(new Call(result, step));

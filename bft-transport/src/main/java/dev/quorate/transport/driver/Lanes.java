@@ -46,14 +46,13 @@ final class Lanes {
 
     /** See {@link Host#run}. */
     void run(Job job, Host.Step step) {
-        Executor lane =
-                switch (job.lane()) {
-                    case ROUNDS -> Runnable::run;
-                    case SERVICE -> service.executor;
-                    case SNAPSHOT -> snapshots.executor;
-                    case MAP_READS -> (job == Job.INSPECT_USIG ? usigInspections : mapReads).executor;
-                    case USIG -> usig.executor;
-                };
+        Executor lane = switch (job.lane()) {
+            case ROUNDS -> Runnable::run;
+            case SERVICE -> service.executor;
+            case SNAPSHOT -> snapshots.executor;
+            case MAP_READS -> (job == Job.INSPECT_USIG ? usigInspections : mapReads).executor;
+            case USIG -> usig.executor;
+        };
         try {
             lane.execute(() -> runHere(job, step));
         } catch (RejectedExecutionException e) {

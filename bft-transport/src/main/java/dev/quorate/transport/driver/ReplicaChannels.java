@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -167,7 +166,7 @@ final class ReplicaChannels {
 
     /** Runs a task on an event loop, unless the channels are closed before. */
     void after(Duration delay, Runnable task) {
-        ScheduledFuture<?> unused = loops.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loops.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** The new address may overlap with the old one, which is free a moment after its listener has closed. */
@@ -226,7 +225,7 @@ final class ReplicaChannels {
     /** Ends everything, and waits a bounded time for that; returns whether it has ended. Idempotent. */
     boolean close() {
         disconnect();
-        var unused = tlsTasks.shutdownNow(); // Ends the handshakes that wait for an external signer.
+        var _ = tlsTasks.shutdownNow(); // Ends the handshakes that wait for an external signer.
         return loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(STOP_TIMEOUT_MILLIS);
     }

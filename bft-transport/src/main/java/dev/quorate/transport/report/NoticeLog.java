@@ -104,87 +104,98 @@ final class NoticeLog implements Consumer<Notice> {
     }
 
     private boolean views(Notice notice) {
-        if (notice instanceof Notice.PrimarySuspected suspected) {
-            log(
-                    Level.INFO,
-                    notice,
-                    "suspects " + nameOf(suspected.primary()) + ", the primary of " + suspected.view() + ": "
-                            + suspected.reason());
-        } else if (notice instanceof Notice.ClientComplains complaint) {
-            log(
-                    Level.INFO,
-                    notice,
-                    "hears from " + complaint.client() + " that its calls are slow under "
-                            + nameOf(complaint.primary()));
-        } else if (notice instanceof Notice.PrimariesRotate) {
-            log(
-                    Level.WARN,
-                    notice,
-                    "hears complaints under every primary, so the replicas take turns to lead. If calls really are"
-                            + " slow, reduce the load, or raise clientRetryMillis to four times their latency. If only one"
-                            + " client complains, check its network, or revoke it");
-        } else if (notice instanceof Notice.ViewEntered entered) {
-            log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + nameOf(entered.primary()));
-        } else {
-            return false;
+        switch (notice) {
+            case Notice.PrimarySuspected suspected ->
+                log(
+                        Level.INFO,
+                        notice,
+                        "suspects " + nameOf(suspected.primary()) + ", the primary of " + suspected.view() + ": "
+                                + suspected.reason());
+            case Notice.ClientComplains complaint ->
+                log(
+                        Level.INFO,
+                        notice,
+                        "hears from " + complaint.client() + " that its calls are slow under "
+                                + nameOf(complaint.primary()));
+            case Notice.PrimariesRotate _ ->
+                log(
+                        Level.WARN,
+                        notice,
+                        "hears complaints under every primary, so the replicas take turns to lead. If calls really are"
+                                + " slow, reduce the load, or raise clientRetryMillis to four times their latency. If only one"
+                                + " client complains, check its network, or revoke it");
+            case Notice.ViewEntered entered ->
+                log(Level.INFO, notice, "entered " + entered.view() + "; the primary is " + nameOf(entered.primary()));
+            default -> {
+                return false;
+            }
         }
         return true;
     }
 
     private boolean states(Notice notice) {
-        if (notice instanceof Notice.StateTransferStarted started) {
-            fetchingState = true;
-            log(Level.INFO, notice, "is fetching the state at " + started.stable());
-        } else if (notice instanceof Notice.StateTransferFinished finished) {
-            fetchingState = false;
-            log(Level.INFO, notice, "has the state at " + finished.stable() + ", or executed past it");
-        } else if (notice instanceof Notice.FellBehind behind) {
-            log(
-                    Level.WARN,
-                    notice,
-                    "fell behind: it executed up to " + behind.executed()
-                            + ", but its peers have discarded the log up to " + behind.stable()
-                            + ". That is normal after a restart. Otherwise give it a faster machine or network");
-        } else if (notice instanceof Notice.CheckpointsStall stall) {
-            checkpointStalls.increment();
-            log(
-                    Level.WARN,
-                    notice,
-                    "has stopped executing, because the checkpoint at " + stall.sequenceNumber()
-                            + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
-                            + stall.differing() + " for a different one, and the others for none. Check those that"
-                            + " differ or do not answer. " + Trouble.ADVICE);
-        } else if (notice instanceof Notice.Diverged diverged) {
-            log(
-                    Level.ERROR,
-                    notice,
-                    "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
-                            + ", but a quorum, or this replica before a restart, had " + diverged.stable()
-                            + ". Either the service is not deterministic, or this machine is faulty. The "
-                            + "replica will fetch the correct state and then vote again");
-        } else if (notice instanceof Notice.StateDamaged damaged) {
-            log(
-                    Level.ERROR,
-                    notice,
-                    "found its state damaged: " + damaged.reason() + ". It repairs the state from its peers, and then"
-                            + " votes again. Check this machine's disk");
-        } else if (notice instanceof Notice.RejoinExecuted rejoin) {
-            log(
-                    Level.INFO,
-                    notice,
-                    "has executed the REJOIN of " + nameOf(rejoin.replica()) + ", at " + rejoin.sequenceNumber());
-        } else if (notice instanceof Notice.Rejoined rejoined) {
-            log(Level.INFO, notice, "rejoined: it votes again, from the checkpoint at " + rejoined.stable() + " on");
-        } else if (notice instanceof Notice.TooManyRejoin tooMany) {
-            log(
-                    Level.ERROR,
-                    notice,
-                    "cannot rejoin: too many replicas lost their stores ("
-                            + tooMany.replicas().stream().map(this::nameOf).toList()
-                            + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas, and create a"
-                            + " new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
-        } else {
-            return false;
+        switch (notice) {
+            case Notice.StateTransferStarted started -> {
+                fetchingState = true;
+                log(Level.INFO, notice, "is fetching the state at " + started.stable());
+            }
+            case Notice.StateTransferFinished finished -> {
+                fetchingState = false;
+                log(Level.INFO, notice, "has the state at " + finished.stable() + ", or executed past it");
+            }
+            case Notice.FellBehind behind ->
+                log(
+                        Level.WARN,
+                        notice,
+                        "fell behind: it executed up to " + behind.executed()
+                                + ", but its peers have discarded the log up to " + behind.stable()
+                                + ". That is normal after a restart. Otherwise give it a faster machine or network");
+            case Notice.CheckpointsStall stall -> {
+                checkpointStalls.increment();
+                log(
+                        Level.WARN,
+                        notice,
+                        "has stopped executing, because the checkpoint at " + stall.sequenceNumber()
+                                + " does not become stable: " + stall.agreeing() + " vouch for this replica's state, "
+                                + stall.differing() + " for a different one, and the others for none. Check those that"
+                                + " differ or do not answer. " + Trouble.ADVICE);
+            }
+            case Notice.Diverged diverged ->
+                log(
+                        Level.ERROR,
+                        notice,
+                        "diverged at " + diverged.sequenceNumber() + ": its state is " + diverged.own()
+                                + ", but a quorum, or this replica before a restart, had " + diverged.stable()
+                                + ". Either the service is not deterministic, or this machine is faulty. The "
+                                + "replica will fetch the correct state and then vote again");
+            case Notice.StateDamaged damaged ->
+                log(
+                        Level.ERROR,
+                        notice,
+                        "found its state damaged: " + damaged.reason()
+                                + ". It repairs the state from its peers, and then"
+                                + " votes again. Check this machine's disk");
+            case Notice.RejoinExecuted rejoin ->
+                log(
+                        Level.INFO,
+                        notice,
+                        "has executed the REJOIN of " + nameOf(rejoin.replica()) + ", at " + rejoin.sequenceNumber());
+            case Notice.Rejoined rejoined ->
+                log(
+                        Level.INFO,
+                        notice,
+                        "rejoined: it votes again, from the checkpoint at " + rejoined.stable() + " on");
+            case Notice.TooManyRejoin tooMany ->
+                log(
+                        Level.ERROR,
+                        notice,
+                        "cannot rejoin: too many replicas lost their stores ("
+                                + tooMany.replicas().stream().map(this::nameOf).toList()
+                                + "), so nothing can be ordered any more. Reattach an original disk, never a copy, or stop all replicas, and create a"
+                                + " new cluster from the surviving stores with the commands 'backup --stores' and 'restore'");
+            default -> {
+                return false;
+            }
         }
         return true;
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** Makes the threads that serve channels. All are daemons. */
+@SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
 public final class IoThreads {
     private static final String RECORDER_EVENTS = "io.netty.jfr.enabled";
 
@@ -18,7 +19,7 @@ public final class IoThreads {
         if (PlatformDependent.class.getClassLoader() != ClassLoader.getSystemClassLoader()
                 && System.getProperties().putIfAbsent(RECORDER_EVENTS, "false") == null) {
             try {
-                boolean unused = PlatformDependent.isWindows(); // Netty reads its properties at the first use.
+                var _ = PlatformDependent.isWindows(); // Netty reads its properties at the first use.
             } finally {
                 System.clearProperty(RECORDER_EVENTS);
             }

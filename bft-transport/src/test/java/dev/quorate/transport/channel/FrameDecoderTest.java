@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 class FrameDecoderTest {
-    private static final int LIMIT = 64;
+    static final int LIMIT = 64;
 
     private final List<Refusal> refusals = new ArrayList<>();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Messages that are larger than a frame. */
 class PiecesTest {
     private static final int FRAME = 64;
-    private static final int MESSAGE = 1000;
+    static final int MESSAGE = 1000;
 
     private final List<Refusal> refusals = new ArrayList<>();
 

@@ -72,7 +72,7 @@ class WatchdogTest {
         assertThat(add(client)).isEqualTo(1);
         blockLoops();
         CompletableFuture<?> withBlockingHandler = client.invoke(Counter.add(10));
-        var unused = withBlockingHandler.whenComplete((result, failure) -> gate.join());
+        var _ = withBlockingHandler.whenComplete((result, failure) -> gate.join());
         assertThat(failureOf(withBlockingHandler).reason()).isEqualTo(Reason.TIMEOUT);
         assertThat(failureOf(client.invoke(Counter.add(10)))).hasStackTraceContaining("waitAtGate");
         assertThat(add(cluster.connect(1))).isEqualTo(2);
@@ -87,7 +87,7 @@ class WatchdogTest {
         assertThat(add(client)).isEqualTo(1);
         cluster.isolate(0);
         CompletableFuture<?> open = client.invoke(Counter.add(0));
-        var unused = threads.next().schedule(WatchdogTest::runOutOfMemory, 1, TimeUnit.NANOSECONDS);
+        var _ = threads.next().schedule(WatchdogTest::runOutOfMemory, 1, TimeUnit.NANOSECONDS);
         assertThat(failureOf(open).reason()).isEqualTo(Reason.CLOSED);
         assertThat(failureOf(client.inspect().get(new ReplicaId(0)))).hasCauseInstanceOf(OutOfMemoryError.class);
         cluster.reconnect(0);
@@ -112,7 +112,7 @@ class WatchdogTest {
         blockLoops();
         for (int i = 0; i < 20; i++) {
             CompletableFuture<?> call = client.invoke(Counter.add(1));
-            var unused = call.whenComplete((result, failure) -> gate.join());
+            var _ = call.whenComplete((result, failure) -> gate.join());
             assertThat(failureOf(call).reason()).isEqualTo(Reason.TIMEOUT);
         }
     }

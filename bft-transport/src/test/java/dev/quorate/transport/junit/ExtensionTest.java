@@ -136,7 +136,7 @@ class ExtensionTest {
         @Test
         void expectsIt() {
             cluster.allowHalts();
-            var unused = cluster.client(0).invoke(new byte[0]);
+            var _ = cluster.client(0).invoke(new byte[0]);
             assertThat(cluster.awaitHalt(0)).hasMessage("too deep");
         }
     }

@@ -307,7 +307,7 @@ class SoftwareUsigTest {
                             .isEqualTo("rw-------");
                 }
             }
-            Path secret = context.directory().resolve(provider == hmac ? "usig.secret" : "usig-0.key");
+            Path secret = context.directory().resolve(provider.equals(hmac) ? "usig.secret" : "usig-0.key");
             Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-r--r--"));
             assertReason(Reason.EXPOSED, () -> provider.open(context, Optional.empty()));
         }

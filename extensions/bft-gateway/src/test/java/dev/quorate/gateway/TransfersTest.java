@@ -137,7 +137,7 @@ class TransfersTest {
         BufferedReader output = gateways[number].inputReader();
         assertThat(output.lines().peek(System.out::println).anyMatch(line -> line.startsWith("The gateway listens")))
                 .isTrue();
-        var unused = threads.submit(() -> output.transferTo(Writer.nullWriter()));
+        var _ = threads.submit(() -> output.transferTo(Writer.nullWriter()));
     }
 
     private HttpRequest.Builder request(int attempt, String path) {

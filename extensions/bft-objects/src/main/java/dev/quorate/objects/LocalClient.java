@@ -323,7 +323,7 @@ public final class LocalClient implements BftClient {
                 () -> told.complete(new MapChanges(List.of(), after, false)),
                 TimeUnit.NANOSECONDS.convert(wait),
                 TimeUnit.NANOSECONDS);
-        var unused = told.whenComplete((changes, failure) -> timeout.cancel(false));
+        var _ = told.whenComplete((changes, failure) -> timeout.cancel(false));
         return told;
     }
 
@@ -334,7 +334,7 @@ public final class LocalClient implements BftClient {
             found = changes(range, after);
             nextCall = host.nextCall;
         }
-        var unused = found.whenComplete((changes, failure) -> {
+        var _ = found.whenComplete((changes, failure) -> {
             if (failure != null) {
                 told.completeExceptionally(failure);
             } else if (changes.hasGap() || !changes.changes().isEmpty()) {

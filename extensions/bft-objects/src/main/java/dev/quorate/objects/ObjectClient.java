@@ -72,6 +72,7 @@ public final class ObjectClient {
      * later.deposit("ann", 100).thenAccept(balance -> ...);
      * }</pre>
      */
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     public static <V> V of(Class<?> type, Class<V> view, BftClient client) {
         // A value in a class of another loader could keep the interface's loader for ever.
         Map<Method, Signature> signatures =
@@ -212,7 +213,7 @@ public final class ObjectClient {
         /** Cancelling the result cancels the call. */
         private static CompletableFuture<Object> later(Signature signature, CompletableFuture<byte[]> answer) {
             CompletableFuture<Object> result = answer.thenCompose(bytes -> decoded(signature, bytes));
-            var unused = result.whenComplete((value, failure) -> {
+            var _ = result.whenComplete((value, failure) -> {
                 if (result.isCancelled()) {
                     answer.cancel(false);
                 }
@@ -228,6 +229,7 @@ public final class ObjectClient {
             }
         }
 
+        @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
         private Object ofObject(Object proxy, Method method, Object[] arguments) {
             return switch (method.getName()) {
                 case "equals" -> proxy == arguments[0];

@@ -76,7 +76,7 @@ final class RestoredTwin {
         } else if (restored == null) {
             restored = services.get();
             // Its timers fire with the live ones. Polling once tells MapTimers that no wrapper hides them.
-            var unused = restored.timerSource().flatMap(TimerSource::earliest);
+            var _ = restored.timerSource().flatMap(TimerSource::earliest);
         }
         ByteArrayOutputStream before = new ByteArrayOutputStream();
         live.snapshot(new SnapshotWriter(before, operation.serviceVersion()));

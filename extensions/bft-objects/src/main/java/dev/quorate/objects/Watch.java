@@ -76,7 +76,7 @@ public final class Watch<K, V> {
 
     /** Returns {@code derived}, whose cancellation now reaches its source. */
     private static <T> CompletableFuture<T> cancelling(CompletableFuture<?> source, CompletableFuture<T> derived) {
-        var unused = derived.whenComplete((result, failure) -> source.cancel(false));
+        var _ = derived.whenComplete((result, failure) -> source.cancel(false));
         return derived;
     }
 

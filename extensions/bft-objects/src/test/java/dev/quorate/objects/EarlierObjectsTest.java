@@ -237,7 +237,7 @@ class EarlierObjectsTest {
     }
 
     /** How a sample comes to serve calls again. */
-    private enum Way {
+    enum Way {
         RAISE,
         RESTORE
     }

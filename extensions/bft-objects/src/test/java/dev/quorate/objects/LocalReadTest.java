@@ -109,7 +109,7 @@ class LocalReadTest {
         }) {
             Shop local = ObjectClient.of(Shop.class, client(service, level).readingFrom(0));
             for (int divisor : new int[] {1, 0}) {
-                var unused = catchThrowable(() -> local.stockByMistake(divisor));
+                var _ = catchThrowable(() -> local.stockByMistake(divisor));
                 assertThat(local.items()).isZero();
             }
         }

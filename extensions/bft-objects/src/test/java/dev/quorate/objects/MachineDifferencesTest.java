@@ -57,7 +57,7 @@ class MachineDifferencesTest {
         String show() throws IOException;
     }
 
-    private interface Formula {
+    interface Formula {
         Object apply(String text, Instant time) throws IOException;
     }
 
@@ -72,7 +72,7 @@ class MachineDifferencesTest {
         static final String REGION = System.getenv().getOrDefault("NOTES_REGION", "eu");
     }
 
-    private enum Place {
+    enum Place {
         ENTRY,
         FIELD,
         QUERY,

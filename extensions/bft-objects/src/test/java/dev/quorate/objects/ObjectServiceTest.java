@@ -211,7 +211,7 @@ class ObjectServiceTest {
     private static final class Urgent implements Agenda {
         private record Task(String name, int urgency) {}
 
-        private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparing(Task::urgency));
+        private final Queue<Task> tasks = new PriorityQueue<>(Comparator.comparingInt(Task::urgency));
 
         @Override
         public void add(String task, int urgency) {

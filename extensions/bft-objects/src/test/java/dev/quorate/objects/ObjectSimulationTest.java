@@ -114,7 +114,7 @@ class ObjectSimulationTest {
                         .containsPattern("to repeat it: run\\(\\d+\\) of the same Simulation"));
     }
 
-    private record Amount(long cents) {
+    record Amount(long cents) {
         Amount {
             if (cents <= 0) {
                 throw new IllegalArgumentException("not positive");

@@ -24,7 +24,7 @@ class ProductionRulesTest {
         @Override
         public void read(int entries) {
             for (int i = 0; i < entries; i++) {
-                var unused = value.get();
+                var _ = value.get();
             }
         }
 

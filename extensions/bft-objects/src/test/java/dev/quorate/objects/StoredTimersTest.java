@@ -74,7 +74,7 @@ class StoredTimersTest {
                 throw new IllegalStateException("on purpose");
             }
             while (key.equals("spins")) {
-                var unused = alarms.deadline(key);
+                var _ = alarms.deadline(key);
             }
         }
 

@@ -68,13 +68,12 @@ final class Notebook extends MapService {
     /** Appends a line, and returns all lines. An empty operation only reads. */
     @Override
     protected byte[] execute(Operation operation, StateMap state) {
-        String line =
-                switch (operation.asString()) {
-                    case "overflow" -> String.valueOf(depth(0));
-                    case "loop" -> loop();
-                    case "draw" -> "drawn" + flaw;
-                    default -> operation.asString();
-                };
+        String line = switch (operation.asString()) {
+            case "overflow" -> String.valueOf(depth(0));
+            case "loop" -> loop();
+            case "draw" -> "drawn" + flaw;
+            default -> operation.asString();
+        };
         if (!line.isEmpty()) {
             state.put(
                     Bytes.wrap(ByteBuffer.allocate(Long.BYTES)

@@ -78,7 +78,7 @@ class RecoveryBordersTest {
         IntStream.range(0, cluster.config().n()).forEach(number -> cluster.start(number, new Notebook(number)));
         call(cluster, "a");
         awaitExecuted(cluster, 2); // The first request was for the time. The next session learns it with its id.
-        var unused = Notebook.call(cluster.client(1), "draw");
+        var _ = Notebook.call(cluster.client(1), "draw");
         awaitExecuted(cluster, 3);
     }
 
@@ -120,7 +120,7 @@ class RecoveryBordersTest {
     @EnumSource(Protocol.class)
     void anOrderedMigrationTakesEffectWithTheDecision(Protocol protocol) throws Exception {
         try (TestCluster cluster = cluster(protocol).manualStart().open()) {
-            var unused = splitWith(
+            var _ = splitWith(
                     cluster,
                     change -> change.raiseServiceVersion()
                             .limit(Limit.CHECKPOINT_INTERVAL, 7)
@@ -237,7 +237,7 @@ class RecoveryBordersTest {
         try (TestCluster cluster = cluster(protocol).manualStart().open()) {
             split(cluster);
             for (int at = 4; at <= 17; at++) {
-                var unused = Notebook.call(cluster.client(2), "draw");
+                var _ = Notebook.call(cluster.client(2), "draw");
                 awaitExecuted(cluster, Math.min(16, at));
             }
             // Replica 1 will miss the recovery. From an earlier state, it would replay its draws with the corrected
@@ -306,7 +306,7 @@ class RecoveryBordersTest {
     @EnumSource(Protocol.class)
     void aReplicaThatHasReachedAnotherEndOfTheEpochFollowsByItself(Protocol protocol) throws Exception {
         try (TestCluster cluster = cluster(protocol).manualStart().open()) {
-            var unused = splitWith(
+            var _ = splitWith(
                     cluster, change -> change.fastReads(!change.inForce().fastReads()));
             Path backup = backUp();
             Path saved = directory.resolve("saved");

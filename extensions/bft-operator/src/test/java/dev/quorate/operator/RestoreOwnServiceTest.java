@@ -20,7 +20,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,7 +122,7 @@ class RestoreOwnServiceTest {
                     config,
                     ClusterChange.of(config).raiseServiceVersion().next(),
                     old.folder().signers(config));
-            CompletableFuture<?> unused = old.client(0).change(change);
+            var _ = old.client(0).change(change);
             old.awaitHalt(1);
             old.killAll();
         }

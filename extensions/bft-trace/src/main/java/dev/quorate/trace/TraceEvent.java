@@ -103,18 +103,19 @@ public sealed interface TraceEvent {
 
         /** Returns the event for a replica's notice, or empty if other events already cover it. */
         public static Optional<OfNode> of(long atNanos, TraceNode node, Notice notice) {
-            if (notice instanceof Notice.Committed committed) {
-                return Optional.of(of(atNanos, node, NodeStep.COMMITTED, "batch " + committed.digest())
-                        .in(committed.view())
-                        .at(committed.sequenceNumber()));
-            } else if (notice instanceof Notice.ViewEntered entered) {
-                String primary = "the primary is " + entered.primary();
-                return Optional.of(
-                        of(atNanos, node, NodeStep.VIEW_ENTERED, primary).in(entered.view()));
-            } else if (notice instanceof Notice.RequestExecuted || notice instanceof Notice.BatchScheduled) {
-                return Optional.empty();
-            }
-            return Optional.of(of(atNanos, node, NodeStep.NOTE, notice.toString()));
+            return switch (notice) {
+                case Notice.Committed committed ->
+                    Optional.of(of(atNanos, node, NodeStep.COMMITTED, "batch " + committed.digest())
+                            .in(committed.view())
+                            .at(committed.sequenceNumber()));
+                case Notice.ViewEntered entered -> {
+                    String primary = "the primary is " + entered.primary();
+                    yield Optional.of(
+                            of(atNanos, node, NodeStep.VIEW_ENTERED, primary).in(entered.view()));
+                }
+                case Notice.RequestExecuted _, Notice.BatchScheduled _ -> Optional.empty();
+                default -> Optional.of(of(atNanos, node, NodeStep.NOTE, notice.toString()));
+            };
         }
 
         public OfNode in(View v) {

@@ -39,6 +39,7 @@ final class Clients {
     }
 
     /** A proxy passes on the default methods of the interface, too. */
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     private BftClient forgottenWhenClosed(int id, BftClient client) {
         InvocationHandler handler = (proxy, method, arguments) -> {
             if (method.getName().equals("equals")) {

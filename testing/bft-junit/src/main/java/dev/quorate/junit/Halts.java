@@ -32,7 +32,7 @@ final class Halts {
     }
 
     void watch(int number, ControlledReplica replica) {
-        CompletionStage<Void> unused = replica.failure().thenAccept(cause -> {
+        CompletionStage<Void> _ = replica.failure().thenAccept(cause -> {
             if (!areAllowed) {
                 fail(() -> new AssertionError(
                         "Replica " + number + " halted: " + cause

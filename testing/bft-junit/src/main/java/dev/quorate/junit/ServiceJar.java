@@ -41,6 +41,7 @@ public final class ServiceJar implements Supplier<ReplicatedService>, AutoClosea
      * @param methodName a static method of that class, without parameters, that returns a new service
      * @throws IllegalArgumentException if the jar lacks that class, or the class lacks that method
      */
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     public static ServiceJar open(Path jar, String className, String methodName) throws IOException {
         URLClassLoader loader = new ChildFirst(jar.toUri().toURL());
         try {

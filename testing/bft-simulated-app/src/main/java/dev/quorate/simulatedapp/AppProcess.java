@@ -59,7 +59,7 @@ final class AppProcess implements Application.Guest, Waiter {
     /** Runs the main thread. The process then closes its client, and ends. */
     void run(Fibers.Body main) {
         machine.admit(this);
-        var unused = thread(() -> {
+        var _ = thread(() -> {
             thread(main).join();
             client.close();
             world.scheduler().after(0, this::kill);

@@ -93,7 +93,7 @@ final class Fibers {
         Semaphore turn = Objects.requireNonNull(current, "a callback must not wait");
         CompletableFuture<Void> over = new CompletableFuture<>();
         Scheduler.Cancellable timer = scheduler.at(deadlineNanos, () -> over.complete(null));
-        var unused = CompletableFuture.anyOf(future, over)
+        var _ = CompletableFuture.anyOf(future, over)
                 .whenComplete((result, failure) -> scheduler.after(0, () -> resume(turn)));
         schedulerTurn.release();
         turn.acquireUninterruptibly();

@@ -253,7 +253,7 @@ public final class Shop implements Application {
             process.kill();
         } else {
             world.note(Situation.PROCESS_CLOSES, process, "closes its client");
-            var unused = process.thread(process.client::close);
+            var _ = process.thread(process.client::close);
         }
     }
 

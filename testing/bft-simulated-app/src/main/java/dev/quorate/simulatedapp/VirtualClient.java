@@ -130,7 +130,7 @@ final class VirtualClient implements BftClient, SessionRun.Listener {
         CompletableFuture<MapChanges> result =
                 start(watches, ticket -> session.watch(new ClientEvent.Watch(ticket, range, after, wait)));
         long own = lastTicket;
-        var unused = result.whenComplete((told, failure) ->
+        var _ = result.whenComplete((told, failure) ->
                 world.scheduler().after(0, () -> take(watches, own).ifPresent(cancelled -> session.cancelWatch(own))));
         return result;
     }

@@ -223,20 +223,20 @@ public final class SharedWatches {
         List<ClientEffect> out = new ArrayList<>();
         step.accept(out);
         for (ClientEffect effect : out) {
-            if (effect instanceof ClientEffect.Watched watched) {
-                onAnswer(groups.remove(watched.ticket()), watched.changes(), effects);
-            } else if (effect instanceof ClientEffect.Complete refusal) {
-                onFailure(
-                        groups.remove(refusal.ticket()),
-                        ticket -> new ClientEffect.Complete(ticket, refusal.result()),
-                        effects);
-            } else if (effect instanceof ClientEffect.Fail failure) {
-                onFailure(
-                        groups.remove(failure.ticket()),
-                        ticket -> new ClientEffect.Fail(ticket, failure.reason()),
-                        effects);
-            } else {
-                effects.add(effect);
+            switch (effect) {
+                case ClientEffect.Watched watched ->
+                    onAnswer(groups.remove(watched.ticket()), watched.changes(), effects);
+                case ClientEffect.Complete refusal ->
+                    onFailure(
+                            groups.remove(refusal.ticket()),
+                            ticket -> new ClientEffect.Complete(ticket, refusal.result()),
+                            effects);
+                case ClientEffect.Fail failure ->
+                    onFailure(
+                            groups.remove(failure.ticket()),
+                            ticket -> new ClientEffect.Fail(ticket, failure.reason()),
+                            effects);
+                default -> effects.add(effect);
             }
         }
     }

@@ -56,7 +56,7 @@ public final class DirectoryDisk implements Disk {
             throw e.getCause();
         }
         Collections.sort(names);
-        return names;
+        return List.copyOf(names);
     }
 
     /** Throws if nobody can tell: a log whose files are taken for missing would be begun anew. */

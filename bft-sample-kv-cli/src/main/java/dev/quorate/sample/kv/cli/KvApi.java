@@ -73,7 +73,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
             return Optional.empty();
         }
         try {
-            var unused = OperationFormat.decode(call.operation());
+            var _ = OperationFormat.decode(call.operation());
             List<Map<String, Object>> honest = List.of(BYTES.answer(call.value()), TEXT.answer(call.value()));
             return Stream.of("result", "title", "outcome")
                     .filter(answer::containsKey)
@@ -204,20 +204,18 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
 
     private Object result(byte[] answer) throws FormatException {
         KvResult result = ResultFormat.decode(Bytes.wrap(answer));
-        if (result instanceof KvResult.Refused refused) {
-            throw new Problem(
-                    ProblemKind.REFUSED,
-                    refused.reason() == KvResult.Reason.STORE_FULL
-                            ? "The store is full. Delete entries, or raise its quota with 'kv limits set DIR quotaMib=N'"
-                            : "The store does not understand the operation. Run the same release of kv as the replicas");
-        } else if (result instanceof KvResult.Applied applied) {
-            return applied.applied();
-        } else if (result instanceof KvResult.Value value) {
-            return value.value().map(fromBytes);
-        } else if (result instanceof KvResult.Page page) {
-            return new Page<>(entries(page.entries()), page.more());
-        }
-        return result instanceof KvResult.Count count ? count.count() : null;
+        return switch (result) {
+            case KvResult.Refused refused ->
+                throw new Problem(
+                        ProblemKind.REFUSED,
+                        refused.reason() == KvResult.Reason.STORE_FULL
+                                ? "The store is full. Delete entries, or raise its quota with 'kv limits set DIR quotaMib=N'"
+                                : "The store does not understand the operation. Run the same release of kv as the replicas");
+            case KvResult.Applied applied -> applied.applied();
+            case KvResult.Value value -> value.value().map(fromBytes);
+            case KvResult.Page page -> new Page<>(entries(page.entries()), page.more());
+            default -> result instanceof KvResult.Count count ? count.count() : null;
+        };
     }
 
     private List<Entry<T, T>> entries(List<KvResult.Entry> entries) {

@@ -58,20 +58,16 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
     }
 
     private static Map<String, Object> operation(KvOperation operation) throws FormatException {
-        if (operation instanceof KvOperation.Put put) {
-            return method("put", put.key(), put.value());
-        } else if (operation instanceof KvOperation.Get get) {
-            return method("get", get.key());
-        } else if (operation instanceof KvOperation.Delete delete) {
-            return method("delete", delete.key());
-        } else if (operation instanceof KvOperation.CompareAndSet cas) {
-            return method("compare-and-set", cas.key(), cas.expected().orElse(null), cas.update());
-        } else if (operation instanceof KvOperation.Scan scan) {
-            return method("scan", scan.from(), scan.to().orElse(null));
-        } else if (operation instanceof KvOperation.Size) {
-            return method("size");
-        }
-        throw new FormatException("no command asks for a receipt of this operation");
+        return switch (operation) {
+            case KvOperation.Put put -> method("put", put.key(), put.value());
+            case KvOperation.Get get -> method("get", get.key());
+            case KvOperation.Delete delete -> method("delete", delete.key());
+            case KvOperation.CompareAndSet cas ->
+                method("compare-and-set", cas.key(), cas.expected().orElse(null), cas.update());
+            case KvOperation.Scan scan -> method("scan", scan.from(), scan.to().orElse(null));
+            case KvOperation.Size _ -> method("size");
+            default -> throw new FormatException("no command asks for a receipt of this operation");
+        };
     }
 
     private static Map<String, Object> method(String name, Bytes... arguments) {
@@ -86,24 +82,24 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
 
     private static Map<String, Object> outcome(KvResult result) throws FormatException {
         Map<String, Object> shown = new LinkedHashMap<>(Map.of("outcome", "returned"));
-        if (result instanceof KvResult.Done) {
-            shown.put("result", null);
-        } else if (result instanceof KvResult.Applied applied) {
-            shown.put("result", applied.applied());
-        } else if (result instanceof KvResult.Value value) {
-            shown.put("result", value.value().map(Text::escape).orElse(null));
-        } else if (result instanceof KvResult.Page page) {
-            List<?> entries = page.entries().stream()
-                    .map(entry -> Untyped.object("key", Text.escape(entry.key()), "value", Text.escape(entry.value())))
-                    .toList();
-            shown.put("result", Untyped.object("entries", entries, "more", page.more()));
-        } else if (result instanceof KvResult.Count count) {
-            shown.put("result", count.count());
-        } else if (result instanceof KvResult.Refused refused) {
-            shown.put("outcome", "refused");
-            shown.put("reason", refused.reason().name());
-        } else {
-            throw new FormatException("the store gives no such result to this operation");
+        switch (result) {
+            case KvResult.Done _ -> shown.put("result", null);
+            case KvResult.Applied applied -> shown.put("result", applied.applied());
+            case KvResult.Value value ->
+                shown.put("result", value.value().map(Text::escape).orElse(null));
+            case KvResult.Page page -> {
+                List<?> entries = page.entries().stream()
+                        .map(entry ->
+                                Untyped.object("key", Text.escape(entry.key()), "value", Text.escape(entry.value())))
+                        .toList();
+                shown.put("result", Untyped.object("entries", entries, "more", page.more()));
+            }
+            case KvResult.Count count -> shown.put("result", count.count());
+            case KvResult.Refused refused -> {
+                shown.put("outcome", "refused");
+                shown.put("reason", refused.reason().name());
+            }
+            default -> throw new FormatException("the store gives no such result to this operation");
         }
         return shown;
     }

@@ -27,7 +27,7 @@ public final class Main {
         // Java opens every jar for this, to look for a logger. Meanwhile, picocli builds the command.
         CompletableFuture<Void> isSet =
                 CompletableFuture.runAsync(HostNames::cacheBriefly, task -> Schedulers.runAside("kv-start", task));
-        var unused = isSet.thenRun(() -> Startup.preloadTls(args));
+        var _ = isSet.thenRun(() -> Startup.preloadTls(args));
         CommandLine commands = commandsFor(utf8(FileDescriptor.out), utf8(FileDescriptor.err), args);
         isSet.join();
         System.exit(commands.execute(args));

@@ -29,28 +29,22 @@ public record Call(
     }
 
     private KvResult answer(Optional<Bytes> value) {
-        if (operation instanceof Put) {
-            return new Done();
-        } else if (operation instanceof Delete) {
-            return new Applied(value.isPresent());
-        } else if (operation instanceof CompareAndSet cas) {
-            return new Applied(value.equals(cas.expected()));
-        } else {
-            return new Value(value);
-        }
+        return switch (operation) {
+            case Put _ -> new Done();
+            case Delete _ -> new Applied(value.isPresent());
+            case CompareAndSet cas -> new Applied(value.equals(cas.expected()));
+            default -> new Value(value);
+        };
     }
 
     /** The key's value after this operation. */
     Optional<Bytes> after(Optional<Bytes> value) {
-        if (operation instanceof Put put) {
-            return Optional.of(put.value());
-        } else if (operation instanceof Delete) {
-            return Optional.empty();
-        } else if (operation instanceof CompareAndSet cas && value.equals(cas.expected())) {
-            return Optional.of(cas.update());
-        } else {
-            return value;
-        }
+        return switch (operation) {
+            case Put put -> Optional.of(put.value());
+            case Delete _ -> Optional.empty();
+            case CompareAndSet cas when value.equals(cas.expected()) -> Optional.of(cas.update());
+            default -> value;
+        };
     }
 
     /** The only value that this call can tell from others, if it is one that does; otherwise empty. */

@@ -164,16 +164,13 @@ public final class Workload implements AutoCloseable {
     }
 
     private static Bytes key(KvOperation operation) {
-        if (operation instanceof Put put) {
-            return put.key();
-        } else if (operation instanceof Delete delete) {
-            return delete.key();
-        } else if (operation instanceof CompareAndSet cas) {
-            return cas.key();
-        } else if (operation instanceof Get get) {
-            return get.key();
-        }
-        throw new IllegalArgumentException("not an operation on one key: " + operation);
+        return switch (operation) {
+            case Put put -> put.key();
+            case Delete delete -> delete.key();
+            case CompareAndSet cas -> cas.key();
+            case Get get -> get.key();
+            default -> throw new IllegalArgumentException("not an operation on one key: " + operation);
+        };
     }
 
     /** Leaves nothing behind, unless the cluster does not answer now, or does later what a client gave up on. */

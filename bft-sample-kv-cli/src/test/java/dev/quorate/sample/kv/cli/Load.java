@@ -91,7 +91,7 @@ final class Load implements AutoCloseable {
         lastNanos.set(System.nanoTime());
         for (int i = 0; goesOn.test(i) && failure.get() == null; i++) {
             room.acquire();
-            CompletableFuture<?> unused = operation.apply(i).whenComplete((done, thrown) -> {
+            CompletableFuture<?> _ = operation.apply(i).whenComplete((done, thrown) -> {
                 if (thrown != null) {
                     failure.compareAndSet(null, thrown);
                 }

@@ -34,8 +34,8 @@ class MistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-        ''                              | a command is missing
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        ""                              | a command is missing
         frobnicate                      | there is no command 'frobnicate'
         put                             | Missing required parameters: 'DIR', 'KEY'
         put DIR a b c                   | Unmatched argument at index 4: 'c'
@@ -56,7 +56,7 @@ class MistakesTest {
         init NEW --usig hmac            | --usig and --counter require --protocol minbft; pbft needs no USIG
         init NEW --counter log          | --usig and --counter require --protocol minbft; pbft needs no USIG
         init NEW --protocol minbft      | minbft needs --usig
-            init NEW --protocol minbft --usig ed25519 --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
+        init NEW --protocol minbft --usig ed25519 --counter loose | --counter is 'loose', but must be one of [log, synced, volatile]
         init NEW --protocol raft        | unknown protocol 'raft'; known: pbft, minbft
         init NEW --signatures rot13     | --signatures: unknown signature scheme 'rot13'; known: ed25519-bc,
         init NEW --replicas 0           | --replicas is 0, but must be from 1 to 100

@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -198,7 +199,7 @@ class ShellTest {
     @Tag("long")
     @CsvSource({"UTF-8, 0", "UTF-16, 0", "x-UTF-16LE-BOM, 0", "windows-1252, 2", "UTF-16LE, 2", "UTF-16BE, 2"})
     void aScriptInAnyEncodingIsReadExactlyOrRefused(String encoding, int exitCode) throws Exception {
-        Cli.Ended ended = piped("put name Zo\u00eb\n".getBytes(encoding), "shell", folder.toString());
+        Cli.Ended ended = piped("put name Zo\u00eb\n".getBytes(Charset.forName(encoding)), "shell", folder.toString());
 
         assertThat(ended.exitCode()).as(ended.out()).isEqualTo(exitCode);
         assertThat(ended.out().contains("in UTF-8")).isEqualTo(exitCode != 0);

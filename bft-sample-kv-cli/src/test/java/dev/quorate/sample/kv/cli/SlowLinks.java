@@ -53,7 +53,7 @@ final class SlowLinks implements AutoCloseable {
             byte[] buffer = new byte[1 << 16];
             for (int length; (length = near.getInputStream().read(buffer)) >= 0; ) {
                 byte[] bytes = Arrays.copyOf(buffer, length);
-                Future<?> unused = later.schedule(
+                Future<?> _ = later.schedule(
                         () -> {
                             far.getOutputStream().write(bytes);
                             return null;
@@ -69,7 +69,7 @@ final class SlowLinks implements AutoCloseable {
 
     /** The task ends with an exception when its socket is closed. */
     private void untilClosed(Callable<?> task) {
-        Future<?> unused = threads.submit(task);
+        var _ = threads.submit(task);
     }
 
     @Override

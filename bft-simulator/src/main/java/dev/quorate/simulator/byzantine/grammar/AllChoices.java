@@ -51,8 +51,8 @@ public final class AllChoices implements Choices {
                 digits.set(last, digits.get(last) + 1);
                 return true;
             }
-            digits.remove(last);
-            bounds.remove(last);
+            digits.removeLast();
+            bounds.removeLast();
         }
         return false;
     }

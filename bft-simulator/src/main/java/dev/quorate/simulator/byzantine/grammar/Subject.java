@@ -21,20 +21,15 @@ import java.util.Optional;
 /** The view and the position that a message is about, where it names them. */
 public record Subject(Optional<View> view, Optional<SequenceNumber> position) {
     public static Subject of(Message message) {
-        if (message instanceof PrePrepare m) {
-            return of(m.view(), m.sequenceNumber());
-        } else if (message instanceof Prepare m) {
-            return of(m.view(), m.sequenceNumber());
-        } else if (message instanceof Commit m) {
-            return of(m.view(), m.sequenceNumber());
-        } else if (message instanceof MinPrepare m) {
-            return of(m.view(), m.sequenceNumber());
-        } else if (message instanceof MinCommit m) {
-            return of(m.prepare());
-        } else if (message instanceof Checkpoint m) {
-            return new Subject(Optional.empty(), Optional.of(m.sequenceNumber()));
-        }
-        return new Subject(viewOfChange(message), Optional.empty());
+        return switch (message) {
+            case PrePrepare m -> of(m.view(), m.sequenceNumber());
+            case Prepare m -> of(m.view(), m.sequenceNumber());
+            case Commit m -> of(m.view(), m.sequenceNumber());
+            case MinPrepare m -> of(m.view(), m.sequenceNumber());
+            case MinCommit m -> of(m.prepare());
+            case Checkpoint m -> new Subject(Optional.empty(), Optional.of(m.sequenceNumber()));
+            default -> new Subject(viewOfChange(message), Optional.empty());
+        };
     }
 
     private static Subject of(View view, SequenceNumber position) {
@@ -42,21 +37,15 @@ public record Subject(Optional<View> view, Optional<SequenceNumber> position) {
     }
 
     private static Optional<View> viewOfChange(Message message) {
-        if (message instanceof ReqViewChange m) {
-            return Optional.of(m.view());
-        } else if (message instanceof ViewChange m) {
-            return Optional.of(m.view());
-        } else if (message instanceof NewView m) {
-            return Optional.of(m.view());
-        } else if (message instanceof MinViewChange m) {
-            return Optional.of(m.view());
-        } else if (message instanceof MinNewView m) {
-            return Optional.of(m.view());
-        } else if (message instanceof MinAccept m) {
-            return Optional.of(m.view());
-        } else if (message instanceof MinBegin m) {
-            return Optional.of(m.beginning().view());
-        }
-        return Optional.empty();
+        return switch (message) {
+            case ReqViewChange m -> Optional.of(m.view());
+            case ViewChange m -> Optional.of(m.view());
+            case NewView m -> Optional.of(m.view());
+            case MinViewChange m -> Optional.of(m.view());
+            case MinNewView m -> Optional.of(m.view());
+            case MinAccept m -> Optional.of(m.view());
+            case MinBegin m -> Optional.of(m.beginning().view());
+            default -> Optional.empty();
+        };
     }
 }

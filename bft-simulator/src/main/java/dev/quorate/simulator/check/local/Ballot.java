@@ -15,16 +15,13 @@ import java.util.Optional;
 record Ballot(View view, SequenceNumber at, Digest digest) {
     /** The ballot of a proposal or vote of either protocol; empty for other messages. */
     static Optional<Ballot> of(Message message) {
-        if (message instanceof Prepare m) {
-            return Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
-        } else if (message instanceof Commit m) {
-            return Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
-        } else if (message instanceof PrePrepare m) {
-            return Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
-        } else if (message instanceof MinPrepare m) {
-            return Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
-        }
-        return message instanceof MinCommit m ? of(m.prepare()) : Optional.empty();
+        return switch (message) {
+            case Prepare m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
+            case Commit m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
+            case PrePrepare m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
+            case MinPrepare m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
+            default -> message instanceof MinCommit m ? of(m.prepare()) : Optional.empty();
+        };
     }
 
     @Override

@@ -105,15 +105,14 @@ final class ReplicaMonitor {
                     end.handover(),
                     run.quorums.q() == 1 ? Statement.allIn(end.handover()) : List.of(Statement.of(end.handover())));
         }
-        if (effect instanceof Effect.Broadcast broadcast) {
-            sends(broadcast.message(), true);
-        } else if (effect instanceof Effect.Send send) {
-            sends(send.message(), false);
-        } else if (effect instanceof Effect.Report report) {
-            reports(report.notice());
-        } else {
-            for (LocalInvariant invariant : invariants) {
-                invariant.applies(effect);
+        switch (effect) {
+            case Effect.Broadcast broadcast -> sends(broadcast.message(), true);
+            case Effect.Send send -> sends(send.message(), false);
+            case Effect.Report report -> reports(report.notice());
+            default -> {
+                for (LocalInvariant invariant : invariants) {
+                    invariant.applies(effect);
+                }
             }
         }
     }

@@ -83,43 +83,44 @@ record Statement(ReplicaMessage message, long place) {
     }
 
     private static void addQuoted(ReplicaMessage message, List<Statement> all) {
-        if (message instanceof MinCommit commit) {
-            all.add(new Statement(commit.prepare(), commit.prepareUi().place()));
-        } else if (message instanceof Checkpoint checkpoint) {
-            for (int i = 0; i < checkpoint.streams().size(); i++) {
-                ReplicaId of = new ReplicaId(i);
-                checkpoint
-                        .streams()
-                        .get(i)
-                        .left()
-                        .ifPresent(left -> all.add(new Statement(
-                                new MinViewChange(of, left.view()), left.ui().place())));
-            }
-        } else if (message instanceof ViewChange viewChange) {
-            addSigned(viewChange.stable().checkpoints(), all);
-            for (PreparedCertificate prepared : viewChange.prepared()) {
-                addSigned(List.of(prepared.proposal()), all);
-                addSigned(prepared.prepares(), all);
-            }
-        } else if (message instanceof NewView newView) {
-            addSigned(newView.viewChanges(), all);
-            addSigned(newView.proposals(), all);
-        } else if (message instanceof Stable stable) {
-            addSigned(stable.certificate().checkpoints(), all);
-        } else if (message instanceof MinStarts starts) {
-            addSigned(starts.certificate().checkpoints(), all);
-        } else if (message instanceof Handover handover) {
-            addSigned(handover.certificate().checkpoints(), all);
-        } else if (message instanceof MinBegin begin) {
-            addSigned(begin.accepts(), all);
-        } else {
-            batchIn(message).flatMap(Batch::ofReplica).ifPresent(ordered -> {
-                // Only a REJOIN is signed. Anybody may put a certificate into a batch, in any name.
-                if (ordered instanceof Rejoin) {
-                    all.add(new Statement(ordered, 0));
+        switch (message) {
+            case MinCommit commit ->
+                all.add(new Statement(commit.prepare(), commit.prepareUi().place()));
+            case Checkpoint checkpoint -> {
+                for (int i = 0; i < checkpoint.streams().size(); i++) {
+                    ReplicaId of = new ReplicaId(i);
+                    checkpoint
+                            .streams()
+                            .get(i)
+                            .left()
+                            .ifPresent(left -> all.add(new Statement(
+                                    new MinViewChange(of, left.view()),
+                                    left.ui().place())));
                 }
-                addQuoted(ordered, all);
-            });
+            }
+            case ViewChange viewChange -> {
+                addSigned(viewChange.stable().checkpoints(), all);
+                for (PreparedCertificate prepared : viewChange.prepared()) {
+                    addSigned(List.of(prepared.proposal()), all);
+                    addSigned(prepared.prepares(), all);
+                }
+            }
+            case NewView newView -> {
+                addSigned(newView.viewChanges(), all);
+                addSigned(newView.proposals(), all);
+            }
+            case Stable stable -> addSigned(stable.certificate().checkpoints(), all);
+            case MinStarts starts -> addSigned(starts.certificate().checkpoints(), all);
+            case Handover handover -> addSigned(handover.certificate().checkpoints(), all);
+            case MinBegin begin -> addSigned(begin.accepts(), all);
+            default ->
+                batchIn(message).flatMap(Batch::ofReplica).ifPresent(ordered -> {
+                    // Only a REJOIN is signed. Anybody may put a certificate into a batch, in any name.
+                    if (ordered instanceof Rejoin) {
+                        all.add(new Statement(ordered, 0));
+                    }
+                    addQuoted(ordered, all);
+                });
         }
     }
 

@@ -5,9 +5,7 @@ import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
-import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,20 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CorrettoAccelerator implements Ed25519Accelerator {
     private static final Logger LOG = LoggerFactory.getLogger(CorrettoAccelerator.class);
-
-    private static final String RETRIES = "-XX:GCLockerRetryAllocationCount=";
-
-    private final int javaVersion;
-    private final List<String> javaOptions;
-
-    public CorrettoAccelerator() {
-        this(Runtime.version().feature(), ManagementFactory.getRuntimeMXBean().getInputArguments());
-    }
-
-    CorrettoAccelerator(int javaVersion, List<String> javaOptions) {
-        this.javaVersion = javaVersion;
-        this.javaOptions = javaOptions;
-    }
 
     @Override
     public Optional<SignatureScheme> load() {
@@ -53,11 +37,6 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
             return without(
                     "its thread would keep this application in memory after a redeployment, which -Dquorate.native=true accepts");
         }
-        // The library holds off the garbage collector while it works. An older Java then gives up an allocation after
-        // two retries, with an OutOfMemoryError that a flood of large requests could provoke.
-        if (javaVersion < 25 && javaOptions.stream().noneMatch(option -> option.startsWith(RETRIES))) {
-            return without("before Java 25, it needs -XX:+UnlockDiagnosticVMOptions " + RETRIES + "1000");
-        }
         try {
             SignatureScheme scheme = new Ed25519Corretto();
             tryOut(scheme);
@@ -68,6 +47,7 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     private static boolean lastsAsLongAsJava(ClassLoader loader) {
         return loader == null
                 || loader == ClassLoader.getSystemClassLoader()

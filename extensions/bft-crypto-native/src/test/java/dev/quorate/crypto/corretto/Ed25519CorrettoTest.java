@@ -82,16 +82,9 @@ class Ed25519CorrettoTest {
         assertThat(Plugins.of(Ed25519Accelerator.class)).singleElement().isInstanceOf(CorrettoAccelerator.class);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "17, -Xmx1g, false",
-        "24, -Xmx1g, false",
-        "17, -XX:GCLockerRetryAllocationCount=1000, true",
-        "25, -Xmx1g, true"
-    })
-    void acceleratesOnlyWhereAllocationsWaitForIt(int javaVersion, String option, boolean loads) {
-        assertThat(new CorrettoAccelerator(javaVersion, List.of(option)).load().isPresent())
-                .isEqualTo(loads);
+    @Test
+    void itLoadsWithoutAnyOption() {
+        assertThat(new CorrettoAccelerator().load()).isPresent();
     }
 
     @Test

@@ -101,14 +101,14 @@ public final class Events<K, V> {
 
     private CompletableFuture<Route.Reply> next() {
         return Futures.then(Futures.map(watch.get(), this::event), (event, failure) -> {
-            if (failure == null) {
-                return part(event, this::next);
-            } else if (failure instanceof InvocationException) {
-                return repeatAfterTimeout(failure, this::next);
-            } else if (failure instanceof Problem problem && problem.kind() == ProblemKind.RESULT_DROPPED) {
-                return resume(position, ": the gateway is short of memory; still trying\n\n");
-            }
-            return skip(Problem.of(failure));
+            return switch (failure) {
+                case InvocationException _ -> repeatAfterTimeout(failure, this::next);
+                case Problem problem
+                when problem.kind() == ProblemKind.RESULT_DROPPED ->
+                    resume(position, ": the gateway is short of memory; still trying\n\n");
+                case null -> part(event, this::next);
+                default -> skip(Problem.of(failure));
+            };
         });
     }
 

@@ -52,7 +52,7 @@ public final class Futures {
 
     /** Like {@link CompletableFuture#whenComplete}, but the action gets the failure itself. */
     public static <T> void onEnd(CompletableFuture<T> source, BiConsumer<T, Throwable> action) {
-        var unused = source.handle((value, failure) -> {
+        var _ = source.handle((value, failure) -> {
             action.accept(value, unwrap(failure));
             return null;
         });

@@ -92,15 +92,17 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void onFailure(Throwable thrown) {
         Throwable cause = thrown instanceof CodecException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        if (cause instanceof Error) {
-            shared.health().fail("its network thread threw " + cause);
-            close();
-        } else if (cause instanceof SSLException) {
-            drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : alertIn(cause));
-        } else if (cause instanceof IOException) {
-            close(); // The caller has left.
-        } else {
-            drop("failed", RequestLog.describe(cause));
+        switch (cause) {
+            case Error _ -> {
+                shared.health().fail("its network thread threw " + cause);
+                close();
+            }
+            case SSLException _ ->
+                drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : alertIn(cause));
+            case IOException _ ->
+                // The caller has left.
+                close();
+            default -> drop("failed", RequestLog.describe(cause));
         }
     }
 

@@ -133,7 +133,7 @@ public final class Server implements AutoCloseable {
         }
         isClosed = true;
         awaitClosed(() -> {
-            var unused = listener.close();
+            var _ = listener.close();
             List<Connection> all = shared.capacity().connections();
             all.forEach(Connection::stop);
             return all;

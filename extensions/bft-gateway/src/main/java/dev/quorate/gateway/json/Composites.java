@@ -142,7 +142,7 @@ final class Composites {
     }
 
     private static void requireFewCollisions(List<Object> keys) {
-        var unused = comparing(() -> {
+        var _ = comparing(() -> {
             ArgumentLimits.requireFewCollisions(keys);
             return keys;
         });
@@ -197,7 +197,7 @@ final class Composites {
                             }
                             for (Object[] entry : all) {
                                 int size = map.size();
-                                var unused = comparing(() -> map.put(entry[0], entry[1]));
+                                var _ = comparing(() -> map.put(entry[0], entry[1]));
                                 require(map.size() > size, "each key only once");
                             }
                             return map;

@@ -77,7 +77,7 @@ public final class Mappings {
     public static Optional<ObjectNode> storedNames(
             Type result, Map<Class<? extends Exception>, List<Field>> exceptions) {
         Mappings used = new Mappings();
-        var unused = List.of(used.of(result), used.exceptions(exceptions));
+        var _ = List.of(used.of(result), used.exceptions(exceptions));
         exceptions.keySet().forEach(type -> used.noteName("", type.getSimpleName(), type));
         return Optional.of(used.renamed).filter(names -> used.hasChoices || !names.isEmpty());
     }

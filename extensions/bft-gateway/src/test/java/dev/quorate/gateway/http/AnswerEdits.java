@@ -38,13 +38,12 @@ final class AnswerEdits {
         MatchResult token = pick(tokens, random);
         String old = token.group();
         int at = random.nextInt(old.length() + 1);
-        String changed =
-                switch (random.nextInt(6)) {
-                    case 0 -> old.startsWith("\"") ? old.replace("\"", "") : "\"" + old + "\"";
-                    case 1 -> pick(List.of("null", "false", "\"77\"", "77", "[" + old + "]", "{}"), random);
-                    case 2 -> old.replace(' ', '\u00a0');
-                    default -> old.substring(0, at) + pick(INSERTIONS, random) + old.substring(at);
-                };
+        String changed = switch (random.nextInt(6)) {
+            case 0 -> old.startsWith("\"") ? old.replace("\"", "") : "\"" + old + "\"";
+            case 1 -> pick(List.of("null", "false", "\"77\"", "77", "[" + old + "]", "{}"), random);
+            case 2 -> old.replace(' ', '\u00a0');
+            default -> old.substring(0, at) + pick(INSERTIONS, random) + old.substring(at);
+        };
         return text.substring(0, token.start()) + changed + text.substring(token.end());
     }
 

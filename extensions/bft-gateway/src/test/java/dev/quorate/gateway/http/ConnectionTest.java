@@ -309,6 +309,10 @@ class ConnectionTest {
 
     @Test
     void anAnswerThatCanNeverFitSaysSo() {
+        requireOversizedAnswerIsRefused();
+    }
+
+    private void requireOversizedAnswerIsRefused() {
         EmbeddedChannel channel = connect();
         send(channel, letters(5 * LARGE));
         answerCall();
@@ -319,7 +323,7 @@ class ConnectionTest {
     @Test
     void afterLargeAnswersAnExcessIsRefusedBeforeItIsSent() {
         shared = withPlaces(99);
-        anAnswerThatCanNeverFitSaysSo();
+        requireOversizedAnswerIsRefused();
         List<EmbeddedChannel> callers =
                 Stream.generate(this::connect).limit(RouteQueue.MIN_RUNNING + 2).toList();
         callers.forEach(caller -> send(caller, letters(1)));

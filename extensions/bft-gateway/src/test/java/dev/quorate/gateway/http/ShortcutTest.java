@@ -95,7 +95,7 @@ class ShortcutTest {
         shortcut.start(0, () -> {
             shortcut.finish(Shortcut.TINY_BYTES + 1, () -> result.complete(null));
             Patience.eventually().until(() -> worker.get().getState() != Thread.State.RUNNABLE);
-            var unused = result.thenRun(() -> reader.complete(Thread.currentThread()));
+            var _ = result.thenRun(() -> reader.complete(Thread.currentThread()));
         });
 
         assertThat(reader.join()).isSameAs(worker.get());

@@ -112,7 +112,7 @@ public final class Methods {
 
     /** Those that exist in a version of the service. */
     public Methods in(int version) {
-        return byVersion.computeIfAbsent(version, unused -> {
+        return byVersion.computeIfAbsent(version, _ -> {
             Methods existing = new Methods(objects, version);
             byId.values().stream()
                     .filter(signature -> signature.since() <= version)

@@ -98,7 +98,7 @@ public final class RecordedCall {
                 return signature;
             }
             try {
-                var unused = decoders(signature.parameters());
+                var _ = decoders(signature.parameters());
                 fitting.add(signature);
             } catch (UnfitException e) {
                 reason = e.getMessage();

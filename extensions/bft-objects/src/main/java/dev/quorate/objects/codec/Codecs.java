@@ -145,15 +145,15 @@ public final class Codecs {
 
     private Codec<Object> codec(Type declared) {
         Type type = withoutWildcard(declared);
-        if (type instanceof Class<?> simple) {
-            return converting(of(simple, new Type[0]), simple, simple);
-        } else if (type instanceof ParameterizedType generic) {
-            Class<?> raw = (Class<?>) generic.getRawType();
-            return converting(of(raw, generic.getActualTypeArguments()), generic, raw);
-        } else if (type instanceof TypeVariable<?> variable && variables.containsKey(variable)) {
-            return codec(variables.get(variable));
-        }
-        throw new UnfitException(type.getTypeName() + " is not a concrete type: name a type");
+        return switch (type) {
+            case Class<?> simple -> converting(of(simple, new Type[0]), simple, simple);
+            case ParameterizedType generic -> {
+                Class<?> raw = (Class<?>) generic.getRawType();
+                yield converting(of(raw, generic.getActualTypeArguments()), generic, raw);
+            }
+            case TypeVariable<?> variable when variables.containsKey(variable) -> codec(variables.get(variable));
+            default -> throw new UnfitException(type.getTypeName() + " is not a concrete type: name a type");
+        };
     }
 
     private Codec<Object> of(Class<?> type, Type[] arguments) {

@@ -83,19 +83,24 @@ public final class Evolution {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // The same instance is meant.
     private Decoder<?> resolve(Shape written, Codec<?> codec) {
-        if (codec instanceof Converting converting) {
-            return converting
-                    .decoder(written, isStrict ? this : STRICT)
-                    .orElseGet(() -> resolve(written, converting.codec()));
-        } else if (codec instanceof Frozen frozen) {
-            Decoder<?> container = resolve(written, frozen.codec());
-            return in -> Frozen.freeze(container.read(in));
-        } else if (codec instanceof Nullable<?> nullable && Scalars.named(codec.shape()) != codec) {
-            Decoder<?> content = composite(written, nullable.codec());
-            return in -> in.in().readBool() ? content.read(in) : null;
-        }
-        return scalar(written, codec);
+        return switch (codec) {
+            case Converting converting ->
+                converting
+                        .decoder(written, isStrict ? this : STRICT)
+                        .orElseGet(() -> resolve(written, converting.codec()));
+            case Frozen frozen -> {
+                Decoder<?> container = resolve(written, frozen.codec());
+                yield in -> Frozen.freeze(container.read(in));
+            }
+            case Nullable<?> nullable
+            when Scalars.named(codec.shape()) != codec -> {
+                Decoder<?> content = composite(written, nullable.codec());
+                yield in -> in.in().readBool() ? content.read(in) : null;
+            }
+            default -> scalar(written, codec);
+        };
     }
 
     /** Tries to make a {@link #decoder}; empty if that is impossible. */
@@ -108,6 +113,7 @@ public final class Evolution {
     }
 
     /** Integers may grow, and primitives may be boxed. */
+    @SuppressWarnings("ReferenceEquality") // The same instance is meant.
     private static Decoder<?> scalar(Shape written, Codec<?> codec) {
         Codec<?> earlier = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
         if (earlier == codec || (earlier != null && Shape.boxed(written.name()).equals(codec.shape()))) {

@@ -30,15 +30,13 @@ record Frozen(Codec<Object> codec) implements Wrapper<Object> {
     }
 
     static Object freeze(Object container) {
-        if (container instanceof NavigableMap<?, ?> map) {
-            return Collections.unmodifiableNavigableMap(map);
-        } else if (container instanceof Map<?, ?> map) {
-            return Collections.unmodifiableMap(map);
-        } else if (container instanceof NavigableSet<?> set) {
-            return Collections.unmodifiableNavigableSet(set);
-        } else if (container instanceof Set<?> set) {
-            return Collections.unmodifiableSet(set);
-        }
-        return container == null ? null : Collections.unmodifiableList((List<?>) container);
+        return switch (container) {
+            case NavigableMap<?, ?> map -> Collections.unmodifiableNavigableMap(map);
+            case Map<?, ?> map -> Collections.unmodifiableMap(map);
+            case NavigableSet<?> set -> Collections.unmodifiableNavigableSet(set);
+            case Set<?> set -> Collections.unmodifiableSet(set);
+            case null -> null;
+            default -> Collections.unmodifiableList((List<?>) container);
+        };
     }
 }

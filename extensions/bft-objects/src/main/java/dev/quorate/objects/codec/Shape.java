@@ -58,22 +58,17 @@ public record Shape(Kind kind, String name, List<String> labels, List<Shape> par
 
     /** The shape of a codec. Unlike {@link Codec#shape}, it lists the constants of enums. */
     public static Shape of(Codec<?> codec) {
-        if (codec instanceof Wrapper<?> wrapper) {
-            return of(wrapper.codec());
-        } else if (codec instanceof Nullable<?> nullable) {
-            return of(nullable.codec());
-        } else if (codec instanceof EnumCodec enumeration) {
-            return new Shape(Kind.ENUM, codec.shape(), enumeration.names(), List.of());
-        } else if (codec instanceof RecordCodec<?> record) {
-            return new Shape(Kind.RECORD, Names.of(record.type()), record.names(), ofAll(record.components()));
-        } else if (codec instanceof SealedCodec<?> sealed) {
-            return new Shape(Kind.SEALED, sealed.name(), List.of(), ofAll(sealed.codecs()));
-        } else if (codec instanceof OptionalCodec optional) {
-            return generic(OptionalCodec.NAME, List.of(of(optional.content())));
-        } else if (codec instanceof ContainerCodec<?, ?> container) {
-            return ofContainer(container.name(), container.element());
-        }
-        return new Shape(Kind.SIMPLE, codec.shape(), List.of(), List.of());
+        return switch (codec) {
+            case Wrapper<?> wrapper -> of(wrapper.codec());
+            case Nullable<?> nullable -> of(nullable.codec());
+            case EnumCodec enumeration -> new Shape(Kind.ENUM, codec.shape(), enumeration.names(), List.of());
+            case RecordCodec<?> record ->
+                new Shape(Kind.RECORD, Names.of(record.type()), record.names(), ofAll(record.components()));
+            case SealedCodec<?> sealed -> new Shape(Kind.SEALED, sealed.name(), List.of(), ofAll(sealed.codecs()));
+            case OptionalCodec optional -> generic(OptionalCodec.NAME, List.of(of(optional.content())));
+            case ContainerCodec<?, ?> container -> ofContainer(container.name(), container.element());
+            default -> new Shape(Kind.SIMPLE, codec.shape(), List.of(), List.of());
+        };
     }
 
     /** The shape of a collection, or of a map if the elements are entries. */
@@ -117,12 +112,11 @@ public record Shape(Kind kind, String name, List<String> labels, List<Shape> par
         List<String> names = now.partNames();
         boolean isInPlace = now.beginsWithPartsOf(then);
         for (int i = 0; i < then.parts.size(); i++) {
-            int counterpart =
-                    switch (now.kind) {
-                        case RECORD -> now.labels.indexOf(then.labels.get(i));
-                        case SEALED -> isInPlace ? i : names.indexOf(then.parts.get(i).name);
-                        default -> i;
-                    };
+            int counterpart = switch (now.kind) {
+                case RECORD -> now.labels.indexOf(then.labels.get(i));
+                case SEALED -> isInPlace ? i : names.indexOf(then.parts.get(i).name);
+                default -> i;
+            };
             String part = now.kind == Kind.RECORD ? "the result's " + now.name + "." + then.labels.get(i) : place;
             Optional<String> found = counterpart >= 0
                     ? conflict(part, now.parts.get(counterpart), then.parts.get(i))

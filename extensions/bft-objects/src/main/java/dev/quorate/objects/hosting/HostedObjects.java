@@ -277,7 +277,7 @@ public final class HostedObjects {
             byte[] reply = code.call();
             tables.flush();
             // Throws if the code has swallowed the end of its budget, while its fields can be undone.
-            var unused = state.size();
+            var _ = state.size();
             return reply;
         } finally {
             tables.end();

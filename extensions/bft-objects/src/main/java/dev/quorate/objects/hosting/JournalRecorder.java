@@ -331,12 +331,11 @@ public final class JournalRecorder {
         Subject ended = subject;
         subject = null;
         Kind outcome = value.length > operation.rules().maxResultBytes() ? Kind.TOO_LARGE : kind;
-        byte[] kept =
-                switch (outcome) {
-                    case RETURNED -> presentReply.apply(value);
-                    case REFUSED -> value;
-                    case FAILED, TOO_LARGE -> new byte[0];
-                };
+        byte[] kept = switch (outcome) {
+            case RETURNED -> presentReply.apply(value);
+            case REFUSED -> value;
+            case FAILED, TOO_LARGE -> new byte[0];
+        };
 
         EntryBytes entry = EntryBytes.of(operation, ended, outcome, kept);
         if (diversion.isPresent()) {

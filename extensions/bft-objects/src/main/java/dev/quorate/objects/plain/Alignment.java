@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
  * Finds the references of an array in an earlier version of it, each at most once. An insertion or a removal costs its length. It may
  * miss references that have moved, which costs its caller time only.
  */
+@SuppressWarnings("ReferenceEquality") // It tracks objects by identity.
 final class Alignment {
     static final int NEW = -1;
 

@@ -21,6 +21,7 @@ import java.util.Map;
  *
  * <p>Another thread may {@link #write} it while the container changes.
  */
+@SuppressWarnings("ReferenceEquality") // It tracks objects by identity.
 final class Contents {
     private final Codec<Object> codec;
     /** The elements of a collection, or the keys of a map. */

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * The collections, maps and byte arrays inside a value, each with the references or bytes that it held at one moment. All else in a
  * value is immutable. So while they hold the same, the value is unchanged, and nothing has to be encoded to know it.
  */
+@SuppressWarnings("ReferenceEquality") // It tracks objects by identity.
 final class MutableParts {
     /** No declared type is this deep. Only unchecked casts can make such a value, which may contain itself. */
     private static final int MAX_DEPTH = 200;

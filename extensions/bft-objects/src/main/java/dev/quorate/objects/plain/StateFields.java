@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * The fields of an object that are its state. All are, but for {@code transient} ones, those that the host provides, and final ones that hold a
  * value which never changes.
  */
+@SuppressWarnings("ReferenceEquality") // It tracks objects by identity.
 public final class StateFields {
 
     private final Class<?> owner;
@@ -231,7 +232,7 @@ public final class StateFields {
 
     /** Throws an {@link UnfitException} if this version cannot read a field of another one. */
     public void requireReadable(String name, Shape written) {
-        var unused = reader(name, written, Version.NEWEST);
+        var _ = reader(name, written, Version.NEWEST);
     }
 
     private StateField.Reader reader(String name, Shape written, int version) {

@@ -67,12 +67,11 @@ final class Arguments {
         ObjectId.Kind kind = use.id().kind();
         boolean hasType = kind == ObjectId.Kind.MAP || kind == ObjectId.Kind.QUEUE;
         require(use.type().isEmpty() != hasType, "maps and queues must have a type, and other objects must not");
-        int most =
-                switch (kind) {
-                    case SEMAPHORE -> Integer.MAX_VALUE;
-                    case BARRIER -> MAX_PARTIES;
-                    case GROUP, QUEUE, MAP, COUNTER -> 1;
-                };
+        int most = switch (kind) {
+            case SEMAPHORE -> Integer.MAX_VALUE;
+            case BARRIER -> MAX_PARTIES;
+            case GROUP, QUEUE, MAP, COUNTER -> 1;
+        };
         require(use.count() > 0 && use.count() <= most, "the count must be 1 to " + most + ", not " + use.count());
     }
 

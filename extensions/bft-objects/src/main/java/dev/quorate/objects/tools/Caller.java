@@ -129,11 +129,11 @@ final class Caller {
     static <T> CompletableFuture<T> recover(CompletableFuture<T> call, Function<Throwable, CompletableFuture<T>> next) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         UnaryOperator<CompletableFuture<T>> cancellable = attempt -> {
-            var unused = over.thenRun(() -> attempt.cancel(false));
+            var _ = over.thenRun(() -> attempt.cancel(false));
             return attempt;
         };
         CompletableFuture<T> result = cancellable.apply(call).exceptionallyCompose(next.andThen(cancellable));
-        var unused = result.handle((value, failure) -> result.isCancelled() && over.complete(null));
+        var _ = result.handle((value, failure) -> result.isCancelled() && over.complete(null));
         return result;
     }
 

@@ -46,7 +46,7 @@ final class Claim {
 
     /** Releases the ticket after its latest call, which may be repeated until it ends. Does not wait. */
     void giveUp() {
-        var unused = latestCall.whenComplete((result, failure) -> {
+        var _ = latestCall.whenComplete((result, failure) -> {
             var unusedToo = caller.releases().send(release);
             unregister.run();
         });
@@ -54,7 +54,7 @@ final class Claim {
 
     private void onClose() {
         if (state.compareAndSet(State.OPEN, State.CLIENT_CLOSED)) {
-            var unused = caller.releases().send(release);
+            var _ = caller.releases().send(release);
         }
     }
 }

@@ -154,7 +154,7 @@ public final class Lease implements AutoCloseable {
             return;
         }
         long began = caller.waiter().now();
-        var unused = sendRenewal().whenComplete((isRenewed, failure) -> {
+        var _ = sendRenewal().whenComplete((isRenewed, failure) -> {
             if (failure == null && isRenewed) {
                 planRenewal();
             } else if (failure == null) {

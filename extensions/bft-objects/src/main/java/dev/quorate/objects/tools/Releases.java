@@ -34,7 +34,7 @@ final class Releases {
             this.release = release;
             this.unregister = caller.beforeClose(() -> {
                 hasLastAttempt = true;
-                var unused = send(release);
+                var _ = send(release);
             });
         }
     }
@@ -101,7 +101,7 @@ final class Releases {
     private void repeat() {
         List<Pending> round = takeRound();
         if (!round.isEmpty()) {
-            var unused = CompletableFuture.allOf(round.stream().map(this::send).toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(round.stream().map(this::send).toArray(CompletableFuture<?>[]::new))
                     .whenComplete((all, failure) ->
                             caller.waiter().later(Caller.isPassing(failure) ? Feed.RETRY.toNanos() : 0, this::repeat));
         }

@@ -34,7 +34,7 @@ final class SharedWatch<K, V> {
         /** Asks the replicas, unless another thread has. */
         CompletableFuture<Changes<K, V>> ask() {
             if (!isAsked.getAndSet(true)) {
-                var unused = send().whenComplete(this::arrive);
+                var _ = send().whenComplete(this::arrive);
             }
             return changes;
         }

@@ -83,7 +83,7 @@ final class Waiters {
         CompletableFuture<Void> pause = new CompletableFuture<>();
         long nanos = Math.max(Feed.RETRY.toNanos(), pollers.incrementAndGet() * POLL_SPACING.toNanos());
         Runnable unregister = caller.beforeClose(() -> pause.complete(null));
-        var unused = pause.whenComplete((over, cancelled) -> {
+        var _ = pause.whenComplete((over, cancelled) -> {
             pollers.decrementAndGet();
             unregister.run();
         });
@@ -129,12 +129,11 @@ final class Waiters {
             synchronized (Waiters.this) {
                 Stream<Place> others = lines.getOrDefault(id, Collections.emptyNavigableSet()).stream()
                         .filter(place -> place != this);
-                Stream<Place> served =
-                        switch (id.kind()) {
-                            case BARRIER -> others.takeWhile(place -> told.hasPassed(place.number));
-                            case QUEUE -> others.limit(told.free());
-                            default -> others.limit(Math.max(0, terms.use().count() - told.held()));
-                        };
+                Stream<Place> served = switch (id.kind()) {
+                    case BARRIER -> others.takeWhile(place -> told.hasPassed(place.number));
+                    case QUEUE -> others.limit(told.free());
+                    default -> others.limit(Math.max(0, terms.use().count() - told.held()));
+                };
                 served.forEach(place -> place.woken.complete(Wake.SERVED));
             }
         }

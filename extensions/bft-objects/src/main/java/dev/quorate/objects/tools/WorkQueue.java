@@ -88,7 +88,7 @@ public final class WorkQueue<T> {
                 LogText.of("Set aside an item of the " + id
                         + " that this client cannot read: see WorkQueue.retryRejected"),
                 LogText.of(cause));
-        var unused = caller.releases().send(new Releases.Release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
+        var _ = caller.releases().send(new Releases.Release(id, ticket, ToolboxCalls.ANY, Fate.REJECTED));
     }
 
     /** Returns the number of waiting items, excluding those in progress and those set aside. */

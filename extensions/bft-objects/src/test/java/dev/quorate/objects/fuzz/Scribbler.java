@@ -106,6 +106,7 @@ public abstract class Scribbler implements Scribbling {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // The same instance is meant.
     public String describe() {
         List<Node> nodes = new ArrayList<>();
         String text = describe(nodes);
@@ -153,26 +154,28 @@ public abstract class Scribbler implements Scribbling {
         }
         nodes.add(new Node(type, value));
         StringJoiner text = new StringJoiner(", ", kind(value) + "(", ")");
-        if (value instanceof Map<?, ?> map) {
-            for (Map.Entry<?, ?> entry :
-                    inOrder(map, map.entrySet(), each -> describeEntry(type, each, new ArrayList<>()))) {
-                text.add(describeEntry(type, entry, nodes));
+        switch (value) {
+            case Map<?, ?> map -> {
+                for (Map.Entry<?, ?> entry :
+                        inOrder(map, map.entrySet(), each -> describeEntry(type, each, new ArrayList<>()))) {
+                    text.add(describeEntry(type, entry, nodes));
+                }
             }
-        } else if (value instanceof Collection<?> collection) {
-            Type element = argument(type, 0);
-            for (Object each : inOrder(collection, collection, each -> describe(element, each, new ArrayList<>()))) {
-                text.add(describe(element, each, nodes));
+            case Collection<?> collection -> {
+                Type element = argument(type, 0);
+                for (Object each :
+                        inOrder(collection, collection, each -> describe(element, each, new ArrayList<>()))) {
+                    text.add(describe(element, each, nodes));
+                }
             }
-        } else if (value instanceof Optional<?> optional) {
-            text.add(describe(argument(type, 0), optional.orElse(null), nodes));
-        } else if (value instanceof Record) {
-            for (Field component : value.getClass().getDeclaredFields()) {
-                text.add(describe(component.getGenericType(), get(component, value), nodes));
+            case Optional<?> optional -> text.add(describe(argument(type, 0), optional.orElse(null), nodes));
+            case Record _ -> {
+                for (Field component : value.getClass().getDeclaredFields()) {
+                    text.add(describe(component.getGenericType(), get(component, value), nodes));
+                }
             }
-        } else if (value instanceof Double number) {
-            text.add(Long.toHexString(Double.doubleToRawLongBits(number)));
-        } else {
-            text.add(value instanceof byte[] bytes ? Arrays.toString(bytes) : value.toString());
+            case Double number -> text.add(Long.toHexString(Double.doubleToRawLongBits(number)));
+            default -> text.add(value instanceof byte[] bytes ? Arrays.toString(bytes) : value.toString());
         }
         return text.toString();
     }

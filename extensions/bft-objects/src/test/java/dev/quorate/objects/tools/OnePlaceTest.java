@@ -92,7 +92,7 @@ class OnePlaceTest {
     @Test
     void aMistakeIsReportedWithoutWaitingForEarlierThreads() throws Exception {
         host.lock("bill").acquire(HOUR);
-        var unused = enter(tools, "a");
+        var _ = enter(tools, "a");
 
         assertThatThrownBy(() -> tools.semaphore("bill", 2).acquire(HOUR)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -117,7 +117,7 @@ class OnePlaceTest {
                 });
         WorkQueue<String> jobs = Toolbox.of(slow, "ann").queue("jobs", String.class);
         var first = waitIn(() -> jobs.take(HOUR));
-        var unused = waitIn(() -> jobs.take(HOUR));
+        var _ = waitIn(() -> jobs.take(HOUR));
         var third = waitIn(() -> jobs.take(HOUR));
         stalled.put(threads.get(1), new CompletableFuture<>());
 

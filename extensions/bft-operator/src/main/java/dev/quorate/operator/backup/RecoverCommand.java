@@ -313,7 +313,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private ScheduledExecutorService watchForHangs(Recovery recovery) {
         ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor();
         AtomicReference<Optional<NamedCall>> before = new AtomicReference<>(Optional.empty());
-        var unused = watch.scheduleWithFixedDelay(
+        var _ = watch.scheduleWithFixedDelay(
                 () -> {
                     Optional<NamedCall> now = recovery.runningCall();
                     if (now.isPresent() && now.equals(before.getAndSet(now))) {

@@ -89,30 +89,32 @@ public final class JsonText {
     }
 
     private static void generate(Object value, JsonGenerator out) throws IOException {
-        if (value instanceof Map<?, ?> members) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> member : members.entrySet()) {
-                out.writeFieldName((String) member.getKey());
-                generate(member.getValue(), out);
+        switch (value) {
+            case Map<?, ?> members -> {
+                out.writeStartObject();
+                for (Map.Entry<?, ?> member : members.entrySet()) {
+                    out.writeFieldName((String) member.getKey());
+                    generate(member.getValue(), out);
+                }
+                out.writeEndObject();
             }
-            out.writeEndObject();
-        } else if (value instanceof List<?> elements) {
-            out.writeStartArray();
-            for (Object element : elements) {
-                generate(element, out);
+            case List<?> elements -> {
+                out.writeStartArray();
+                for (Object element : elements) {
+                    generate(element, out);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else if (value instanceof String text && hasHalfAPair(text)) {
-            // Parsers such as jq stop at half a surrogate pair.
-            ByteBuffer units = ByteBuffer.allocate(text.length() * Character.BYTES);
-            units.asCharBuffer().put(text);
-            generate(Map.of("utf16Bytes", units.array()), out);
-        } else if (value instanceof Numeral number) {
-            out.writeNumber(number.text());
-        } else if (value instanceof Long || value instanceof Instant) {
-            out.writeString(Untyped.text(value));
-        } else {
-            out.writeObject(value instanceof Bytes bytes ? bytes.unsafeArray() : value);
+            case String text
+            when hasHalfAPair(text) -> {
+                // Parsers such as jq stop at half a surrogate pair.
+                ByteBuffer units = ByteBuffer.allocate(text.length() * Character.BYTES);
+                units.asCharBuffer().put(text);
+                generate(Map.of("utf16Bytes", units.array()), out);
+            }
+            case Numeral number -> out.writeNumber(number.text());
+            case Long _, Instant _ -> out.writeString(Untyped.text(value));
+            case null, default -> out.writeObject(value instanceof Bytes bytes ? bytes.unsafeArray() : value);
         }
     }
 
@@ -132,21 +134,24 @@ public final class JsonText {
 
     /** Whether something that {@link #readExactly} has read is what {@link #write} makes of a value, however a JDK or tool spells it or orders its members. */
     public static boolean shows(Object shown, Object value) {
-        if (value instanceof Map<?, ?> members) {
-            return shown instanceof Map<?, ?> given
-                    && given.keySet().equals(members.keySet())
-                    && members.keySet().stream().allMatch(name -> shows(given.get(name), members.get(name)));
-        } else if (value instanceof List<?> elements) {
-            return shown instanceof List<?> given
-                    && given.size() == elements.size()
-                    && IntStream.range(0, given.size()).allMatch(i -> shows(given.get(i), elements.get(i)));
-        } else if (value instanceof Float number && shown instanceof Numeral given) {
-            // Java 19 changed the digits of many floats and doubles.
-            return Float.isFinite(number) && number.equals(Float.valueOf(given.text()));
-        } else if (value instanceof Double number && shown instanceof Numeral given) {
-            return Double.isFinite(number) && number.equals(Double.valueOf(given.text()));
-        }
-        return of(shown).equals(of(value));
+        return switch (value) {
+            case Map<?, ?> members ->
+                shown instanceof Map<?, ?> given
+                        && given.keySet().equals(members.keySet())
+                        && members.keySet().stream().allMatch(name -> shows(given.get(name), members.get(name)));
+            case List<?> elements ->
+                shown instanceof List<?> given
+                        && given.size() == elements.size()
+                        && IntStream.range(0, given.size()).allMatch(i -> shows(given.get(i), elements.get(i)));
+            case Float number
+            when shown instanceof Numeral given ->
+                // Java 19 changed the digits of many floats and doubles.
+                Float.isFinite(number) && number.equals(Float.valueOf(given.text()));
+            case Double number
+            when shown instanceof Numeral given ->
+                Double.isFinite(number) && number.equals(Double.valueOf(given.text()));
+            case null, default -> of(shown).equals(of(value));
+        };
     }
 
     /** Whether not even the first value in a string is whole. */

@@ -86,6 +86,7 @@ final class ExportFile implements Closeable {
         };
     }
 
+    @SuppressWarnings("JdkObsolete") // hitEnd tells whether a cut-off line may be the beginning of one.
     private Map<String, Object> lineBefore(long limit) throws IOException {
         end = afterLast(limit, each -> each > ' '); // A power loss may leave zeros.
         start = afterLast(end, each -> each == '\n');

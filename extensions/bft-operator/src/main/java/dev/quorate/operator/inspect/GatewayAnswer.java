@@ -90,14 +90,13 @@ record GatewayAnswer(Map<String, Object> members) {
     }
 
     private static Verdict problem(Object shown, DecodedCall call, Function<ProblemKind, Object> member) {
-        Stream<ProblemKind> possible =
-                switch (call.outcome()) {
-                    case RETURNED, TOO_LARGE -> Stream.of(ProblemKind.NO_RESULT);
-                    case THREW -> Stream.of(ProblemKind.EXCEPTION, ProblemKind.REFUSED);
-                    case REFUSED -> Stream.of(ProblemKind.REFUSED);
-                    case FAILED -> Stream.of(ProblemKind.SERVICE_FAILED);
-                    case ANSWERED -> Stream.of(ProblemKind.NO_RESULT, ProblemKind.REFUSED);
-                };
+        Stream<ProblemKind> possible = switch (call.outcome()) {
+            case RETURNED, TOO_LARGE -> Stream.of(ProblemKind.NO_RESULT);
+            case THREW -> Stream.of(ProblemKind.EXCEPTION, ProblemKind.REFUSED);
+            case REFUSED -> Stream.of(ProblemKind.REFUSED);
+            case FAILED -> Stream.of(ProblemKind.SERVICE_FAILED);
+            case ANSWERED -> Stream.of(ProblemKind.NO_RESULT, ProblemKind.REFUSED);
+        };
         return verifiedIf(possible.map(member).anyMatch(value -> JsonText.shows(shown, value)));
     }
 

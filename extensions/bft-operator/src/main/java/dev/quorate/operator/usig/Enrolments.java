@@ -169,7 +169,7 @@ public record Enrolments(Path folder) {
             }
         }
         UsigClaim.requireOwnDevices(members);
-        return verdicts;
+        return List.copyOf(verdicts);
     }
 
     /** An administrator's program may sign a change without having the provider. */

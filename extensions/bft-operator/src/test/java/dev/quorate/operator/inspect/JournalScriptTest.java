@@ -275,14 +275,13 @@ class JournalScriptTest {
                 .results()
                 .toList()) {
             String old = token.group();
-            String edit =
-                    switch (old) {
-                        case "true" -> "1";
-                        case "false" -> "0";
-                        case "null" -> "\"\"";
-                        case "-0.0" -> "0.0";
-                        default -> old.startsWith("\"") ? "\" " + old.substring(1) : '"' + old + '"';
-                    };
+            String edit = switch (old) {
+                case "true" -> "1";
+                case "false" -> "0";
+                case "null" -> "\"\"";
+                case "-0.0" -> "0.0";
+                default -> old.startsWith("\"") ? "\" " + old.substring(1) : '"' + old + '"';
+            };
             if (seen.add(text.substring(Math.max(0, token.start() - 3), token.end()))) {
                 auditor.expect(
                         2,

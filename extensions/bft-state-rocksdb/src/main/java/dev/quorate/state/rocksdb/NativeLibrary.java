@@ -48,6 +48,7 @@ final class NativeLibrary {
     }
 
     /** By itself, RocksDB deletes the unpacked library only at a clean exit, so each killed process would leave a copy. */
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     private static void loadBelow(Path parent) throws IOException {
         try {
             Scratch scratch = Scratch.in(parent, PREFIX, ".lib");
@@ -73,6 +74,7 @@ final class NativeLibrary {
      * would crash. A library belongs to the class that calls {@code System.load}. So a class of Java itself loads the same file by a second
      * name, which only counts a reference. Where that fails, a shutdown hook holds on to the application's class loader.
      */
+    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
     private static void keepLoaded(Optional<Path> unpacked) {
         if (unpacked.isEmpty() && RocksDB.class.getClassLoader() != NativeLibrary.class.getClassLoader()) {
             return; // The library belongs to the server, and an earlier deployment has loaded it.

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 
 /** The overrides only move the slowest tests out of the gate. */
 @Tag("long")
+@SuppressWarnings("JUnitMethodInvoked") // It overrides inherited tests, to tag or wrap them.
 class DurableContractTest extends SwtpmContract {
     @Override
     Mode mode() {

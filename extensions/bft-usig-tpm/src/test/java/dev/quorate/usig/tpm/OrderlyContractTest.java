@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
+@SuppressWarnings("JUnitMethodInvoked") // It overrides inherited tests, to tag or wrap them.
 class OrderlyContractTest extends SwtpmContract {
     @TempDir
     private Path machines;

@@ -33,9 +33,6 @@ final class Member {
             "-XX:MarkSweepAlwaysCompactCount=1", // Otherwise some garbage counts as live.
             "-XX:TieredStopAtLevel=1",
             "-XX:ActiveProcessorCount=4",
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:GCLockerRetryAllocationCount=1000",
             "--enable-native-access=ALL-UNNAMED",
             "-DKV_LOG=INFO",
             "-Dio.netty.leakDetection.level=paranoid",

@@ -41,20 +41,20 @@ final class HeapCensus {
     }
 
     private void visit(String field, Object target) {
-        if (target instanceof Map<?, ?> map) {
-            map.keySet().forEach(key -> reach(field, key));
-            count(field, map.values());
-        } else if (target instanceof Collection<?> elements) {
-            count(field, elements);
-        } else if (target instanceof Object[] elements) {
-            count(field, Arrays.asList(elements));
-        } else if (target instanceof Optional<?> optional) {
-            reach(field, optional.orElse(null));
-        } else {
-            for (Class<?> type = target.getClass();
-                    type.getName().startsWith("dev.quorate.core.");
-                    type = type.getSuperclass()) {
-                visitFields(type, target);
+        switch (target) {
+            case Map<?, ?> map -> {
+                map.keySet().forEach(key -> reach(field, key));
+                count(field, map.values());
+            }
+            case Collection<?> elements -> count(field, elements);
+            case Object[] elements -> count(field, Arrays.asList(elements));
+            case Optional<?> optional -> reach(field, optional.orElse(null));
+            case null, default -> {
+                for (Class<?> type = target.getClass();
+                        type.getName().startsWith("dev.quorate.core.");
+                        type = type.getSuperclass()) {
+                    visitFields(type, target);
+                }
             }
         }
     }

@@ -71,30 +71,31 @@ final class Fingerprints {
 
     /** What a message with certificates claims; empty for other messages. */
     private static OptionalLong claimOf(Message message) {
-        if (message instanceof ViewChange viewChange) {
-            long hash = mix(viewChange.view().number(), of(viewChange.stable()));
-            for (PreparedCertificate prepared : viewChange.prepared()) {
-                hash = mix(hash, of(prepared.proposal().message()));
+        return switch (message) {
+            case ViewChange viewChange -> {
+                long hash = mix(viewChange.view().number(), of(viewChange.stable()));
+                for (PreparedCertificate prepared : viewChange.prepared()) {
+                    hash = mix(hash, of(prepared.proposal().message()));
+                }
+                yield OptionalLong.of(hash);
             }
-            return OptionalLong.of(hash);
-        } else if (message instanceof NewView newView) {
-            long low = newView.viewChanges().stream()
-                    .mapToLong(vote -> vote.message().stable().sequenceNumber().value())
-                    .max()
-                    .orElse(0);
-            long hash = mix(newView.view().number(), low);
-            for (Signed<PrePrepare> proposal : newView.proposals()) {
-                hash = mix(hash, of(proposal.message()));
+            case NewView newView -> {
+                long low = newView.viewChanges().stream()
+                        .mapToLong(
+                                vote -> vote.message().stable().sequenceNumber().value())
+                        .max()
+                        .orElse(0);
+                long hash = mix(newView.view().number(), low);
+                for (Signed<PrePrepare> proposal : newView.proposals()) {
+                    hash = mix(hash, of(proposal.message()));
+                }
+                yield OptionalLong.of(hash);
             }
-            return OptionalLong.of(hash);
-        } else if (message instanceof MinBegin begin) {
-            return OptionalLong.of(of(begin.beginning().digest()));
-        } else if (message instanceof Stable stable) {
-            return OptionalLong.of(of(stable.certificate()));
-        } else if (message instanceof Handover handover) {
-            return OptionalLong.of(mix(of(handover.certificate()), of(handover.configuration())));
-        }
-        return OptionalLong.empty();
+            case MinBegin begin -> OptionalLong.of(of(begin.beginning().digest()));
+            case Stable stable -> OptionalLong.of(of(stable.certificate()));
+            case Handover handover -> OptionalLong.of(mix(of(handover.certificate()), of(handover.configuration())));
+            default -> OptionalLong.empty();
+        };
     }
 
     private static long of(PrePrepare proposal) {

@@ -54,19 +54,17 @@ final class ReplicaParty extends Party {
 
     @Override
     void take(Input input) {
-        if (input instanceof Input.Deliver deliver) {
-            replica.receive(deliver.letter().packet(), world.now());
-        } else if (input instanceof Input.LosePrimary) {
-            status().map(status -> new Peer.OfReplica(status.primary()))
-                    .filter(primary -> !primary.equals(peer))
-                    .ifPresent(primary -> {
-                        replica.disconnected(primary);
-                        replica.reconnected(primary);
-                    });
-        } else if (input instanceof Input.Crash crash) {
-            arm(crash);
-        } else {
-            restart(input instanceof Input.Restart);
+        switch (input) {
+            case Input.Deliver deliver -> replica.receive(deliver.letter().packet(), world.now());
+            case Input.LosePrimary _ ->
+                status().map(status -> new Peer.OfReplica(status.primary()))
+                        .filter(primary -> !primary.equals(peer))
+                        .ifPresent(primary -> {
+                            replica.disconnected(primary);
+                            replica.reconnected(primary);
+                        });
+            case Input.Crash crash -> arm(crash);
+            default -> restart(input instanceof Input.Restart);
         }
     }
 

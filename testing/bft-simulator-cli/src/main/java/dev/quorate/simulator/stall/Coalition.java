@@ -97,7 +97,7 @@ final class Coalition {
     }
 
     private ViewLog in(View view) {
-        return views.computeIfAbsent(view, unused -> new ViewLog());
+        return views.computeIfAbsent(view, _ -> new ViewLog());
     }
 
     private Liar primaryOf(View view) {
@@ -107,27 +107,26 @@ final class Coalition {
     /** Notes a message, and returns whether it may enable a move. */
     boolean hear(Verified<? extends Message> heard) {
         Message message = heard.message();
-        if (message instanceof Request) {
-            request = Optional.of(heard.as(Request.class));
-        } else if (message instanceof Checkpoint vote) {
-            checkpoints.putIfAbsent(vote.sequenceNumber(), vote);
-        } else if (message instanceof ViewChange left) {
-            in(left.view())
-                    .viewChanges
-                    .put(left.replica(), heard.as(ViewChange.class).signed());
-        } else if (message instanceof NewView begun) {
-            begun.proposals().forEach(proposal -> hear(liars.get(0).quote(proposal)));
-        } else if (message instanceof PrePrepare proposal) {
-            in(proposal.view()).proposals.putIfAbsent(proposal.sequenceNumber(), heard.as(ReplicaMessage.class));
-        } else if (message instanceof MinPrepare proposal) {
-            in(proposal.view()).proposals.putIfAbsent(proposal.sequenceNumber(), heard.as(ReplicaMessage.class));
-            proposal.batch().ifPresent(batch -> batches.put(batch.digest(), batch));
-        } else if (message instanceof MinAccept accept) {
-            in(accept.view()).accepted = Optional.of(accept.beginning());
-        } else if (message instanceof MinBegin begin) {
-            proposeAgain(begin.beginning());
-        } else {
-            return false;
+        switch (message) {
+            case Request _ -> request = Optional.of(heard.as(Request.class));
+            case Checkpoint vote -> checkpoints.putIfAbsent(vote.sequenceNumber(), vote);
+            case ViewChange left ->
+                in(left.view())
+                        .viewChanges
+                        .put(left.replica(), heard.as(ViewChange.class).signed());
+            case NewView begun ->
+                begun.proposals().forEach(proposal -> hear(liars.get(0).quote(proposal)));
+            case PrePrepare proposal ->
+                in(proposal.view()).proposals.putIfAbsent(proposal.sequenceNumber(), heard.as(ReplicaMessage.class));
+            case MinPrepare proposal -> {
+                in(proposal.view()).proposals.putIfAbsent(proposal.sequenceNumber(), heard.as(ReplicaMessage.class));
+                proposal.batch().ifPresent(batch -> batches.put(batch.digest(), batch));
+            }
+            case MinAccept accept -> in(accept.view()).accepted = Optional.of(accept.beginning());
+            case MinBegin begin -> proposeAgain(begin.beginning());
+            default -> {
+                return false;
+            }
         }
         return true;
     }

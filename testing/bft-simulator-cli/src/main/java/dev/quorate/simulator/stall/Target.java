@@ -73,14 +73,13 @@ final class Target {
         if (!(notice instanceof Notice.Rejected)) {
             noticeTypes.add(notice.getClass().getSimpleName());
         }
-        if (notice instanceof Notice.ViewLeft left) {
-            arriveIn(left.target());
-        } else if (notice instanceof Notice.ViewEntered) {
-            trigger(Rule.Trigger.IT_ENTERS);
-        } else if (notice instanceof Notice.PrimarySuspected) {
-            trigger(Rule.Trigger.IT_ASKS_TO_LEAVE);
-        } else {
-            return notice instanceof Notice.StateTransferFinished;
+        switch (notice) {
+            case Notice.ViewLeft left -> arriveIn(left.target());
+            case Notice.ViewEntered _ -> trigger(Rule.Trigger.IT_ENTERS);
+            case Notice.PrimarySuspected _ -> trigger(Rule.Trigger.IT_ASKS_TO_LEAVE);
+            default -> {
+                return notice instanceof Notice.StateTransferFinished;
+            }
         }
         return true;
     }

@@ -179,7 +179,7 @@ final class Defects {
                     private UniqueIdentifier last;
                     private Thread caller;
 
-                    /** Whoever comes after another thread gets what that one got. */
+                    // Whoever comes after another thread gets what that one got.
                     @Override
                     synchronized UniqueIdentifier createUi(Usig sound, Digest message) throws IOException {
                         if (caller == null || caller == Thread.currentThread()) {

@@ -1,7 +1,6 @@
 package dev.quorate.sample.kv.cli.bench;
 
 import dev.quorate.crypto.Schedulers;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +17,7 @@ final class BenchClock implements BenchLoop.Clock, AutoCloseable {
 
     @Override
     public void after(long nanos, Runnable task) {
-        ScheduledFuture<?> unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override

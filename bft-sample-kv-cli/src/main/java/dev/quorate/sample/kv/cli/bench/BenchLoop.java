@@ -174,7 +174,7 @@ final class BenchLoop {
     private void send(Supplier<CompletableFuture<Void>> client, long due, Runnable afterwards) {
         offered.increment();
         // Nobody waits for this future: the request is counted whichever way it ends.
-        CompletableFuture<Void> unused = client.get().handle((result, failure) -> {
+        CompletableFuture<Void> _ = client.get().handle((result, failure) -> {
             if (failure == null) {
                 answered.increment();
                 record(due, clock.nanos());

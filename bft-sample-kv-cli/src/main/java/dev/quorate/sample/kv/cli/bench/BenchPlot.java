@@ -14,6 +14,7 @@ final class BenchPlot {
     private static final int TOP = 112;
     private static final int BOTTOM = 432;
 
+    @SuppressWarnings("InlineFormatString") // Too long for that.
     private static final String FRAME = """
             <svg xmlns="http://www.w3.org/2000/svg" width="820" height="490" viewBox="0 0 820 490" role="img"
                 font-family="system-ui, 'Segoe UI', 'DejaVu Sans', Helvetica, Arial, sans-serif" font-size="13">
@@ -160,6 +161,7 @@ final class BenchPlot {
                 style, anchor, x, y, escape(text)));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are no dependency.
     private static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }

@@ -112,7 +112,7 @@ public final class PlayCommand implements Callable<Integer> {
         String accepted = balance.accepted().join();
         for (ReplicaInfo replica : kv.bft().cluster().replicas()) {
             if (asked.add(replica.id())) {
-                var unused = balance.accordingTo(replica.id())
+                var _ = balance.accordingTo(replica.id())
                         .thenAccept(answer -> faults.onAnswer(replica.id(), answer, accepted))
                         .whenComplete((done, failure) -> asked.remove(replica.id()));
             }

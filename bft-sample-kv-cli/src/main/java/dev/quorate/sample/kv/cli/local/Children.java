@@ -22,6 +22,6 @@ public final class Children {
     /** Resumes a paused child when this process ends, so that the child can notice that. */
     static void resumeAtEnd(Process child) throws IOException {
         Process waiting = new ProcessBuilder("sh", "-c", "read -r line; kill -s CONT " + child.pid()).start();
-        var unused = child.onExit().thenRun(waiting::destroy);
+        var _ = child.onExit().thenRun(waiting::destroy);
     }
 }

@@ -89,7 +89,7 @@ public record EntryBytes(Bytes shared, Bytes own) {
             Digest previous = in.isAtEnd() ? Chain.START : Digest.of(in.readRawBytes(Digest.LENGTH));
             Bytes inputs = own.last(own.length() - in.getTotalBytesRead());
             if (!inputs.isEmpty()) {
-                var unused = CallInputs.decode(inputs);
+                var _ = CallInputs.decode(inputs);
             }
             return new StoredEntry(content, this, previous, inputs);
         } catch (IOException e) {

@@ -40,7 +40,7 @@ public interface Waiter {
 
         @Override
         public void later(long nanos, Runnable action) {
-            Future<?> unused = schedule(nanos, action);
+            var _ = schedule(nanos, action);
         }
 
         @Override

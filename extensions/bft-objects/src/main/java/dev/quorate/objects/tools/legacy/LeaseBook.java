@@ -38,7 +38,7 @@ public final class LeaseBook implements Leases {
         }
     }
 
-    private interface Asked {
+    interface Asked {
         Request request();
     }
 
