@@ -147,9 +147,7 @@ public final class EffectQueue {
 
     private void apply(Effect effect) {
         switch (effect) {
-            case Effect.Persist _ ->
-                // Already applied with the rest of its group.
-                written--;
+            case Effect.Persist _ -> written--; // Already applied with the rest of its group.
             case Effect.Discard discard -> await(() -> store.discard(discard), () -> carryOut.accept(effect));
             case Effect.EndEpoch _ -> {
                 queue.clear(); // Nothing follows.

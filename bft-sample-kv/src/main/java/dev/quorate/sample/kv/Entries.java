@@ -10,9 +10,11 @@ import dev.quorate.sample.kv.KvOperation.CompareAndSet;
 import dev.quorate.sample.kv.KvOperation.Delete;
 import dev.quorate.sample.kv.KvOperation.Fill;
 import dev.quorate.sample.kv.KvOperation.Get;
+import dev.quorate.sample.kv.KvOperation.Migrate;
 import dev.quorate.sample.kv.KvOperation.Noop;
 import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvOperation.Scan;
+import dev.quorate.sample.kv.KvOperation.Size;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Count;
 import dev.quorate.sample.kv.KvResult.Done;
@@ -45,7 +47,8 @@ record Entries(StateMap map, long maxStoreBytes) {
             case Scan scan -> scan(scan, written -> {});
             case Noop noop -> new Padding(Bytes.wrap(new byte[noop.resultBytes()]));
             case Fill fill -> fill(fill, at);
-            default -> new Count(count());
+            case Size _ -> new Count(count());
+            case Migrate _ -> throw new IllegalArgumentException("a migration needs the whole store");
         };
     }
 

@@ -20,13 +20,10 @@ final class VoteForAll implements Behaviour {
             case Prepare p ->
                 vote(new Peer.OfReplica(p.replica()), p.view(), p.sequenceNumber(), p.digest(), adversary);
             case Commit c -> vote(new Peer.OfReplica(c.replica()), c.view(), c.sequenceNumber(), c.digest(), adversary);
-            case PrePrepare p -> {
-                List<Outgoing> votes = new ArrayList<>();
-                for (Peer other : adversary.others()) {
-                    votes.addAll(vote(other, p.view(), p.sequenceNumber(), p.digest(), adversary));
-                }
-                yield List.copyOf(votes);
-            }
+            case PrePrepare p ->
+                adversary.others().stream()
+                        .flatMap(other -> vote(other, p.view(), p.sequenceNumber(), p.digest(), adversary).stream())
+                        .toList();
             default -> List.of();
         };
     }

@@ -190,7 +190,8 @@ public final class RepeatsChecker {
                         part.nodes(),
                         part.content().length());
             case Request request -> request.id();
-            default -> message instanceof Reply reply ? reply.request() : message;
+            case Reply reply -> reply.request();
+            default -> message;
         };
     }
 

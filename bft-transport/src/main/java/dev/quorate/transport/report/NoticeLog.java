@@ -173,8 +173,7 @@ final class NoticeLog implements Consumer<Notice> {
                         Level.ERROR,
                         notice,
                         "found its state damaged: " + damaged.reason()
-                                + ". It repairs the state from its peers, and then"
-                                + " votes again. Check this machine's disk");
+                                + ". It repairs the state from its peers, and then votes again. Check this machine's disk");
             case Notice.RejoinExecuted rejoin ->
                 log(
                         Level.INFO,

@@ -108,11 +108,9 @@ public sealed interface TraceEvent {
                     Optional.of(of(atNanos, node, NodeStep.COMMITTED, "batch " + committed.digest())
                             .in(committed.view())
                             .at(committed.sequenceNumber()));
-                case Notice.ViewEntered entered -> {
-                    String primary = "the primary is " + entered.primary();
-                    yield Optional.of(
-                            of(atNanos, node, NodeStep.VIEW_ENTERED, primary).in(entered.view()));
-                }
+                case Notice.ViewEntered entered ->
+                    Optional.of(of(atNanos, node, NodeStep.VIEW_ENTERED, "the primary is " + entered.primary())
+                            .in(entered.view()));
                 case Notice.RequestExecuted _, Notice.BatchScheduled _ -> Optional.empty();
                 default -> Optional.of(of(atNanos, node, NodeStep.NOTE, notice.toString()));
             };

@@ -203,8 +203,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     }
 
     private Object result(byte[] answer) throws FormatException {
-        KvResult result = ResultFormat.decode(Bytes.wrap(answer));
-        return switch (result) {
+        return switch (ResultFormat.decode(Bytes.wrap(answer))) {
             case KvResult.Refused refused ->
                 throw new Problem(
                         ProblemKind.REFUSED,
@@ -214,7 +213,8 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
             case KvResult.Applied applied -> applied.applied();
             case KvResult.Value value -> value.value().map(fromBytes);
             case KvResult.Page page -> new Page<>(entries(page.entries()), page.more());
-            default -> result instanceof KvResult.Count count ? count.count() : null;
+            case KvResult.Count count -> count.count();
+            case KvResult.Done _, KvResult.Padding _ -> null;
         };
     }
 

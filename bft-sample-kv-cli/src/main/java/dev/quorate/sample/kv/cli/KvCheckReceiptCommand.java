@@ -66,7 +66,8 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
                 method("compare-and-set", cas.key(), cas.expected().orElse(null), cas.update());
             case KvOperation.Scan scan -> method("scan", scan.from(), scan.to().orElse(null));
             case KvOperation.Size _ -> method("size");
-            default -> throw new FormatException("no command asks for a receipt of this operation");
+            case KvOperation.Noop _, KvOperation.Fill _, KvOperation.Migrate _ ->
+                throw new FormatException("no command asks for a receipt of this operation");
         };
     }
 
@@ -99,7 +100,7 @@ final class KvCheckReceiptCommand extends CheckReceiptCommand {
                 shown.put("outcome", "refused");
                 shown.put("reason", refused.reason().name());
             }
-            default -> throw new FormatException("the store gives no such result to this operation");
+            case KvResult.Padding _ -> throw new FormatException("the store gives no such result to this operation");
         }
         return shown;
     }

@@ -28,7 +28,14 @@ public record Subject(Optional<View> view, Optional<SequenceNumber> position) {
             case MinPrepare m -> of(m.view(), m.sequenceNumber());
             case MinCommit m -> of(m.prepare());
             case Checkpoint m -> new Subject(Optional.empty(), Optional.of(m.sequenceNumber()));
-            default -> new Subject(viewOfChange(message), Optional.empty());
+            case ReqViewChange m -> of(m.view());
+            case ViewChange m -> of(m.view());
+            case NewView m -> of(m.view());
+            case MinViewChange m -> of(m.view());
+            case MinNewView m -> of(m.view());
+            case MinAccept m -> of(m.view());
+            case MinBegin m -> of(m.beginning().view());
+            default -> new Subject(Optional.empty(), Optional.empty());
         };
     }
 
@@ -36,16 +43,7 @@ public record Subject(Optional<View> view, Optional<SequenceNumber> position) {
         return new Subject(Optional.of(view), Optional.of(position));
     }
 
-    private static Optional<View> viewOfChange(Message message) {
-        return switch (message) {
-            case ReqViewChange m -> Optional.of(m.view());
-            case ViewChange m -> Optional.of(m.view());
-            case NewView m -> Optional.of(m.view());
-            case MinViewChange m -> Optional.of(m.view());
-            case MinNewView m -> Optional.of(m.view());
-            case MinAccept m -> Optional.of(m.view());
-            case MinBegin m -> Optional.of(m.beginning().view());
-            default -> Optional.empty();
-        };
+    private static Subject of(View view) {
+        return new Subject(Optional.of(view), Optional.empty());
     }
 }

@@ -20,7 +20,8 @@ record Ballot(View view, SequenceNumber at, Digest digest) {
             case Commit m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
             case PrePrepare m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
             case MinPrepare m -> Optional.of(new Ballot(m.view(), m.sequenceNumber(), m.digest()));
-            default -> message instanceof MinCommit m ? of(m.prepare()) : Optional.empty();
+            case MinCommit m -> of(m.prepare());
+            default -> Optional.empty();
         };
     }
 

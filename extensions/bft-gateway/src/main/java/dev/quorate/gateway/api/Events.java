@@ -100,15 +100,13 @@ public final class Events<K, V> {
     }
 
     private CompletableFuture<Route.Reply> next() {
-        return Futures.then(Futures.map(watch.get(), this::event), (event, failure) -> {
-            return switch (failure) {
-                case InvocationException _ -> repeatAfterTimeout(failure, this::next);
-                case Problem problem
-                when problem.kind() == ProblemKind.RESULT_DROPPED ->
-                    resume(position, ": the gateway is short of memory; still trying\n\n");
-                case null -> part(event, this::next);
-                default -> skip(Problem.of(failure));
-            };
+        return Futures.then(Futures.map(watch.get(), this::event), (event, failure) -> switch (failure) {
+            case null -> part(event, this::next);
+            case InvocationException _ -> repeatAfterTimeout(failure, this::next);
+            case Problem problem
+            when problem.kind() == ProblemKind.RESULT_DROPPED ->
+                resume(position, ": the gateway is short of memory; still trying\n\n");
+            default -> skip(Problem.of(failure));
         });
     }
 

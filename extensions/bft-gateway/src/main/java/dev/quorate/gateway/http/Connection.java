@@ -99,9 +99,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             }
             case SSLException _ ->
                 drop("tls", cause instanceof NotSslRecordException ? "the caller has to use https" : alertIn(cause));
-            case IOException _ ->
-                // The caller has left.
-                close();
+            case IOException _ -> close(); // The caller has left.
             default -> drop("failed", RequestLog.describe(cause));
         }
     }

@@ -31,11 +31,11 @@ record Frozen(Codec<Object> codec) implements Wrapper<Object> {
 
     static Object freeze(Object container) {
         return switch (container) {
+            case null -> null;
             case NavigableMap<?, ?> map -> Collections.unmodifiableNavigableMap(map);
             case Map<?, ?> map -> Collections.unmodifiableMap(map);
             case NavigableSet<?> set -> Collections.unmodifiableNavigableSet(set);
             case Set<?> set -> Collections.unmodifiableSet(set);
-            case null -> null;
             default -> Collections.unmodifiableList((List<?>) container);
         };
     }

@@ -175,7 +175,8 @@ public abstract class Scribbler implements Scribbling {
                 }
             }
             case Double number -> text.add(Long.toHexString(Double.doubleToRawLongBits(number)));
-            default -> text.add(value instanceof byte[] bytes ? Arrays.toString(bytes) : value.toString());
+            case byte[] bytes -> text.add(Arrays.toString(bytes));
+            default -> text.add(value.toString());
         }
         return text.toString();
     }

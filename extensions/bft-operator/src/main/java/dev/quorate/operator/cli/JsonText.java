@@ -114,7 +114,8 @@ public final class JsonText {
             }
             case Numeral number -> out.writeNumber(number.text());
             case Long _, Instant _ -> out.writeString(Untyped.text(value));
-            case null, default -> out.writeObject(value instanceof Bytes bytes ? bytes.unsafeArray() : value);
+            case Bytes bytes -> out.writeObject(bytes.unsafeArray());
+            case null, default -> out.writeObject(value);
         }
     }
 
@@ -143,10 +144,9 @@ public final class JsonText {
                 shown instanceof List<?> given
                         && given.size() == elements.size()
                         && IntStream.range(0, given.size()).allMatch(i -> shows(given.get(i), elements.get(i)));
+            // Java 19 changed the digits of many floats and doubles.
             case Float number
-            when shown instanceof Numeral given ->
-                // Java 19 changed the digits of many floats and doubles.
-                Float.isFinite(number) && number.equals(Float.valueOf(given.text()));
+            when shown instanceof Numeral given -> Float.isFinite(number) && number.equals(Float.valueOf(given.text()));
             case Double number
             when shown instanceof Numeral given ->
                 Double.isFinite(number) && number.equals(Double.valueOf(given.text()));

@@ -49,7 +49,7 @@ final class HeapCensus {
             case Collection<?> elements -> count(field, elements);
             case Object[] elements -> count(field, Arrays.asList(elements));
             case Optional<?> optional -> reach(field, optional.orElse(null));
-            case null, default -> {
+            default -> {
                 for (Class<?> type = target.getClass();
                         type.getName().startsWith("dev.quorate.core.");
                         type = type.getSuperclass()) {
