@@ -2,25 +2,29 @@ package dev.quorate.simulator.determinism;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.BootstrapMethodEntry;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.constantpool.ConstantPoolBuilder;
+import java.lang.classfile.constantpool.LoadableConstantEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
 /** Makes a child JVM's application, libraries and date classes read a {@link SkewedClock}. The JDK's own waits keep the real time. */
 public final class ClockAgent {
@@ -31,9 +35,6 @@ public final class ClockAgent {
     private static final String CLOCK = SkewedClock.class.getName().replace('.', '/');
     private static final List<String> OWNERS = List.of("java/lang/System", "jdk/internal/misc/VM");
     private static final List<String> READINGS = List.of("currentTimeMillis", "nanoTime", "getNanoTimeAdjustment");
-
-    /** Where a class file has its major version. */
-    private static final int VERSION_AT = 6;
 
     private ClockAgent() {}
 
@@ -93,44 +94,42 @@ public final class ClockAgent {
                     || READINGS.stream().noneMatch(new String(code, StandardCharsets.ISO_8859_1)::contains)) {
                 return null;
             }
-            ClassWriter writer = new ClassWriter(0);
-            ClassVisitor methods = new ClassVisitor(Opcodes.ASM9, writer) {
-                @Override
-                public MethodVisitor visitMethod(
-                        int access, String name, String shape, String generic, String[] thrown) {
-                    return new Redirection(super.visitMethod(access, name, shape, generic, thrown));
+            // The stack maps stay valid. New ones would need the superclasses of types that may be absent.
+            ClassFile files = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS);
+            return files.transformClass(files.parse(code), ClassTransform.transformingMethods((method, part) -> {
+                if (part instanceof CodeModel body) {
+                    method.withCode(out -> {
+                        body.forEach(instruction -> out.with(redirected(instruction, out.constantPool())));
+                        body.findAttribute(Attributes.stackMapTable()).ifPresent(out::with);
+                    });
+                } else {
+                    method.with(part);
                 }
-            };
-            // The reader refuses a version that it does not know, although the instructions stay the same.
-            short version = ByteBuffer.wrap(code).getShort(VERSION_AT);
-            new ClassReader(withVersion(code.clone(), Math.min(version, Opcodes.V17))).accept(methods, 0);
-            return withVersion(writer.toByteArray(), version);
+            }));
         }
     }
 
-    private static byte[] withVersion(byte[] code, int version) {
-        return ByteBuffer.wrap(code).putShort(VERSION_AT, (short) version).array();
-    }
-
-    private static final class Redirection extends MethodVisitor {
-        Redirection(MethodVisitor next) {
-            super(Opcodes.ASM9, next);
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String shape, boolean isInterface) {
-            super.visitMethodInsn(opcode, isReading(owner, name) ? CLOCK : owner, name, shape, isInterface);
-        }
-
-        /** For method references. */
-        @Override
-        public void visitInvokeDynamicInsn(String name, String shape, Handle bootstrap, Object... arguments) {
-            Object[] redirected = Arrays.stream(arguments)
-                    .map(argument -> argument instanceof Handle to && isReading(to.getOwner(), to.getName())
-                            ? new Handle(to.getTag(), CLOCK, to.getName(), to.getDesc(), false)
+    private static CodeElement redirected(CodeElement instruction, ConstantPoolBuilder pool) {
+        if (instruction instanceof InvokeInstruction call) {
+            return InvokeInstruction.of(call.opcode(), redirected(call.method(), pool));
+        } else if (instruction instanceof InvokeDynamicInstruction call) {
+            // Method references are among the arguments.
+            BootstrapMethodEntry bootstrap = call.invokedynamic().bootstrap();
+            List<LoadableConstantEntry> arguments = bootstrap.arguments().stream()
+                    .map(argument -> argument instanceof MethodHandleEntry handle
+                            ? pool.methodHandleEntry(handle.kind(), redirected(handle.reference(), pool))
                             : argument)
-                    .toArray();
-            super.visitInvokeDynamicInsn(name, shape, bootstrap, redirected);
+                    .toList();
+            return InvokeDynamicInstruction.of(pool.invokeDynamicEntry(
+                    pool.bsmEntry(bootstrap.bootstrapMethod(), arguments),
+                    call.invokedynamic().nameAndType()));
         }
+        return instruction;
+    }
+
+    private static MemberRefEntry redirected(MemberRefEntry member, ConstantPoolBuilder pool) {
+        return isReading(member.owner().asInternalName(), member.name().stringValue())
+                ? pool.methodRefEntry(pool.classEntry(pool.utf8Entry(CLOCK)), member.nameAndType())
+                : member;
     }
 }

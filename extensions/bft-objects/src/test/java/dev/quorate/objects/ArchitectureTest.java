@@ -29,7 +29,6 @@ class ArchitectureTest {
                             "dev.quorate.core.wrapper",
                             "dev.quorate.crypto",
                             "com.google.protobuf",
-                            "org.objectweb.asm",
                             "org.slf4j",
                             "java..")
                     // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.testing.Programs;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Executable;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,15 +21,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.Type;
 
 /** Looks up each method and field of a library that Quorate's classes refer to, as Java would when it first runs that code. */
 final class Linkage {
     private static final String LIBRARIES =
             "(com.google.protobuf|dev.quorate.core.wire.proto|org.bouncycastle|io.netty|com.fasterxml|io.micrometer).*";
-    /** The tags of references to fields, methods and interface methods (JVMS, section 4.4). */
-    private static final Set<Integer> REFERENCES = Set.of(9, 10, 11);
 
     private Linkage() {}
 
@@ -35,7 +37,7 @@ final class Linkage {
             if (Files.isDirectory(classes) && !module.endsWith("bft-benchmark")) {
                 for (Path file : Programs.filesIn(classes)) {
                     if (file.toString().endsWith(".class")) {
-                        collect(new ClassReader(Files.readAllBytes(file)), references);
+                        collect(ClassFile.of().parse(file), references);
                     }
                 }
             }
@@ -58,29 +60,28 @@ final class Linkage {
         return missing;
     }
 
-    private static void collect(ClassReader reader, Map<String, Set<String>> references) {
-        char[] buffer = new char[reader.getMaxStringLength()];
-        for (int item = 1; item < reader.getItemCount(); item++) {
-            int at = reader.getItem(item);
-            if (at > 0
-                    && REFERENCES.contains(reader.readByte(at - 1))
-                    && reader.readClass(at, buffer).matches(LIBRARIES)) {
-                int nameAndType = reader.getItem(reader.readUnsignedShort(at + 2));
+    private static void collect(ClassModel type, Map<String, Set<String>> references) {
+        for (PoolEntry entry : type.constantPool()) {
+            if (entry instanceof MemberRefEntry member
+                    && member.owner().asInternalName().matches(LIBRARIES)) {
                 references
-                        .computeIfAbsent(reader.readClass(at, buffer).replace('/', '.'), owner -> new TreeSet<>())
-                        .add(reader.readUTF8(nameAndType, buffer) + reader.readUTF8(nameAndType + 2, buffer));
+                        .computeIfAbsent(member.owner().asInternalName().replace('/', '.'), owner -> new TreeSet<>())
+                        .add(member.name().stringValue() + member.type().stringValue());
             }
         }
+    }
+
+    private static String descriptor(Class<?> result, Executable code) {
+        return MethodType.methodType(result, code.getParameterTypes()).descriptorString();
     }
 
     private static Stream<String> members(Class<?> type) {
         return Stream.of(
                         Stream.of(type.getDeclaredFields())
-                                .map(each -> each.getName() + Type.getDescriptor(each.getType())),
+                                .map(each -> each.getName() + each.getType().descriptorString()),
                         Stream.of(type.getDeclaredMethods())
-                                .map(each -> each.getName() + Type.getMethodDescriptor(each)),
-                        Stream.of(type.getDeclaredConstructors())
-                                .map(each -> "<init>" + Type.getConstructorDescriptor(each)),
+                                .map(each -> each.getName() + descriptor(each.getReturnType(), each)),
+                        Stream.of(type.getDeclaredConstructors()).map(each -> "<init>" + descriptor(void.class, each)),
                         Stream.of(type.getInterfaces()).flatMap(Linkage::members),
                         Stream.ofNullable(type.getSuperclass()).flatMap(Linkage::members))
                 .flatMap(members -> members);

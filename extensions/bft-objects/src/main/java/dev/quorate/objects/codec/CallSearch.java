@@ -1,5 +1,10 @@
 package dev.quorate.objects.codec;
 
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.constantpool.LoadableConstantEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -7,75 +12,66 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
 
 /** Searches bytecode for a call into the JDK. It follows calls and lambdas, but no overriding methods, so it may miss one. */
-final class CallSearch extends MethodVisitor {
-    /** A method or a constructor, as class files name it. */
-    record Code(String owner, String name, String descriptor) {
-        boolean isInJdk() {
-            return owner.startsWith("java/");
-        }
+final class CallSearch {
+    private final Deque<List<MethodCode>> unread = new ArrayDeque<>();
+    private final Set<MethodCode> seen = new LinkedHashSet<>();
+    private List<MethodCode> path = List.of();
 
-        String simpleName() {
-            return owner.replaceAll(".*[/$]", "") + "." + name;
-        }
-    }
-
-    private final Deque<List<Code>> unread = new ArrayDeque<>();
-    private final Set<Code> seen = new LinkedHashSet<>();
-    private List<Code> path = List.of();
-
-    private CallSearch() {
-        super(Opcodes.ASM9);
-    }
+    private CallSearch() {}
 
     /** The shortest chain of calls from a root to a wanted method; empty if there is none. */
-    static List<Code> find(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed, Predicate<Code> isWanted) {
+    static List<MethodCode> find(
+            ClassLoader loader,
+            List<MethodCode> roots,
+            Predicate<MethodCode> isFollowed,
+            Predicate<MethodCode> isWanted) {
         return new CallSearch().run(loader, roots, isFollowed, isWanted);
     }
 
     /** The roots and all methods outside the JDK that the search reaches from them, nearest first. */
-    static List<Code> reachable(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed) {
+    static List<MethodCode> reachable(ClassLoader loader, List<MethodCode> roots, Predicate<MethodCode> isFollowed) {
         CallSearch search = new CallSearch();
         search.run(loader, roots, isFollowed, code -> false);
         return search.seen.stream().filter(code -> !code.isInJdk()).toList();
     }
 
-    private List<Code> run(ClassLoader loader, List<Code> roots, Predicate<Code> isFollowed, Predicate<Code> isWanted) {
+    private List<MethodCode> run(
+            ClassLoader loader,
+            List<MethodCode> roots,
+            Predicate<MethodCode> isFollowed,
+            Predicate<MethodCode> isWanted) {
         roots.forEach(this::reach);
         while (!unread.isEmpty()) {
             path = unread.remove();
-            Code code = path.get(path.size() - 1);
+            MethodCode code = path.getLast();
             if (code.isInJdk()) {
                 if (isWanted.test(code)) {
                     return path;
                 }
             } else if (isFollowed.test(code)) {
-                MethodCode.visit(loader, code.owner(), code.name(), code.descriptor(), this);
+                code.read(loader).forEach(this::follow);
             }
         }
         return List.of();
     }
 
-    private void reach(Code code) {
+    private void reach(MethodCode code) {
         if (seen.add(code)) {
             unread.add(Stream.concat(path.stream(), Stream.of(code)).toList());
         }
     }
 
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        reach(new Code(owner, name, descriptor));
-    }
-
-    @Override
-    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        for (Object argument : arguments) {
-            if (argument instanceof Handle lambda) {
-                reach(new Code(lambda.getOwner(), lambda.getName(), lambda.getDesc()));
+    private void follow(CodeElement instruction) {
+        if (instruction instanceof InvokeInstruction call) {
+            reach(MethodCode.of(call.method()));
+        } else if (instruction instanceof InvokeDynamicInstruction call) {
+            for (LoadableConstantEntry argument :
+                    call.invokedynamic().bootstrap().arguments()) {
+                if (argument instanceof MethodHandleEntry lambda) {
+                    reach(MethodCode.of(lambda.reference()));
+                }
             }
         }
     }

@@ -1,9 +1,7 @@
 package dev.quorate.objects.codec;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Type;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -31,16 +29,8 @@ final class DrawingConstructors {
         return DRAWS.get(record);
     }
 
-    static String canonicalDescriptor(Class<?> record) {
-        return Type.getMethodDescriptor(
-                Type.VOID_TYPE,
-                Arrays.stream(record.getRecordComponents())
-                        .map(each -> Type.getType(each.getType()))
-                        .toArray(Type[]::new));
-    }
-
     private static boolean search(Class<?> record) {
-        if (record.getResource("/" + Type.getInternalName(record) + ".class") == null) {
+        if (record.getResource("/" + MethodCode.internalName(record) + ".class") == null) {
             LoggerFactory.getLogger(DrawingConstructors.class)
                     .warn("The class loader has no class file of " + record.getName()
                             + ", so its constructors cannot be checked for clocks and"
@@ -48,8 +38,7 @@ final class DrawingConstructors {
         }
         return !CallSearch.find(
                         record.getClassLoader(),
-                        List.of(new CallSearch.Code(
-                                Type.getInternalName(record), "<init>", canonicalDescriptor(record))),
+                        List.of(MethodCode.canonicalConstructor(record)),
                         code -> true,
                         code -> CHANCE_OR_TIME
                                 .matcher(code.owner() + "." + code.name())

@@ -1,34 +1,31 @@
 package dev.quorate.objects.codec;
 
-import dev.quorate.objects.codec.CallSearch.Code;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.objectweb.asm.Type;
 
 /** Finds unchanged code that a new enum constant makes diverge: {@code values()} and {@code valueOf} return it in every service version. */
 public final class GrownEnums {
-    private static final Code GUARD = new Code("dev/quorate/objects/Agreed", "serviceVersion", "()I");
+    private static final MethodCode GUARD = new MethodCode("dev/quorate/objects/Agreed", "serviceVersion", "()I");
 
     private GrownEnums() {}
 
     /** The call by which an object's method can get a constant of a later version, unless that method also asks for the version. */
     public static Optional<String> unguardedUse(Class<?> object, Method declared, int version) {
         ClassLoader loader = object.getClassLoader();
-        List<Code> roots = Arrays.stream(object.getMethods())
+        List<MethodCode> roots = Arrays.stream(object.getMethods())
                 .filter(each -> each.getName().equals(declared.getName())
                         && Arrays.equals(each.getParameterTypes(), declared.getParameterTypes()))
-                .map(each -> new Code(
-                        Type.getInternalName(each.getDeclaringClass()), each.getName(), Type.getMethodDescriptor(each)))
+                .map(MethodCode::of)
                 .toList();
-        String own = organization(Type.getInternalName(object));
-        List<Code> reached = CallSearch.reachable(loader, roots, code -> own.equals(organization(code.owner())));
+        String own = organization(MethodCode.internalName(object));
+        List<MethodCode> reached = CallSearch.reachable(loader, roots, code -> own.equals(organization(code.owner())));
         return reached.stream()
                 .filter(code -> code.name().matches("values|valueOf") && growsAfter(version, code.owner(), loader))
                 .findFirst()
                 .filter(any -> !reached.contains(GUARD))
-                .map(Code::simpleName);
+                .map(MethodCode::simpleName);
     }
 
     /** The first two parts of a class's package. */

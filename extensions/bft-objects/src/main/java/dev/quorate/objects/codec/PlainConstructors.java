@@ -1,6 +1,11 @@
 package dev.quorate.objects.codec;
 
 import dev.quorate.objects.evolution.Defaults;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -8,14 +13,11 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
 
 /**
  * Finds the constructors that a client's call may use for defaults. The client chooses the components that it leaves out, and so
@@ -35,15 +37,15 @@ final class PlainConstructors {
     private static final Pattern MUTABLE =
             Pattern.compile("java/lang/StringBuilder|java/util/(Array(List|Deque)|(Tree|LinkedHash|Hash)(Set|Map))");
 
-    private static final ClassValue<Map<String, Boolean>> KNOWN = new ClassValue<>() {
+    private static final ClassValue<Map<MethodCode, Boolean>> KNOWN = new ClassValue<>() {
         @Override
-        protected Map<String, Boolean> computeValue(Class<?> type) {
+        protected Map<MethodCode, Boolean> computeValue(Class<?> type) {
             return new ConcurrentHashMap<>();
         }
     };
 
     /** @param isInitializer whether it runs when a class is initialized, so that all calls share what it makes */
-    private record Code(String owner, String name, String descriptor, boolean isInitializer) {}
+    private record Code(MethodCode method, boolean isInitializer) {}
 
     private final ClassLoader loader;
     private final Set<Code> seen = new HashSet<>();
@@ -60,9 +62,9 @@ final class PlainConstructors {
         return constructor.isAnnotationPresent(Defaults.class)
                 || KNOWN.get(type)
                         .computeIfAbsent(
-                                Type.getConstructorDescriptor(constructor),
-                                descriptor -> new PlainConstructors(type.getClassLoader())
-                                        .isPlain(new Code(Type.getInternalName(type), "<init>", descriptor, false)));
+                                MethodCode.constructor(type, constructor.getParameterTypes()),
+                                method ->
+                                        new PlainConstructors(type.getClassLoader()).isPlain(new Code(method, false)));
     }
 
     private boolean isPlain(Code first) {
@@ -74,23 +76,24 @@ final class PlainConstructors {
     }
 
     private void reach(Code code) {
-        if (code.owner().startsWith("java/")) {
-            isPlain &= VALUE_CLASS.matcher(code.owner()).matches()
-                    && !OUTSIDE.matcher(code.name()).matches()
-                    && !(code.isInitializer() && MUTABLE.matcher(code.owner()).matches());
-        } else if (isCanonical(code)) {
-            isPlain &= !DrawingConstructors.draws(load(code.owner()));
+        MethodCode method = code.method();
+        if (method.isInJdk()) {
+            isPlain &= VALUE_CLASS.matcher(method.owner()).matches()
+                    && !OUTSIDE.matcher(method.name()).matches()
+                    && !(code.isInitializer() && MUTABLE.matcher(method.owner()).matches());
+        } else if (isCanonical(method)) {
+            isPlain &= !DrawingConstructors.draws(load(method.owner()));
         } else if (seen.add(code)) {
             unread.push(code);
         }
     }
 
     /** Every call of a client runs the canonical constructors of its records, and they often check much. So they need not be plain. */
-    private boolean isCanonical(Code code) {
-        Class<?> type = load(code.owner());
-        return code.name().equals("<init>")
+    private boolean isCanonical(MethodCode method) {
+        Class<?> type = load(method.owner());
+        return method.name().equals("<init>")
                 && type.isRecord()
-                && code.descriptor().equals(DrawingConstructors.canonicalDescriptor(type));
+                && method.equals(MethodCode.canonicalConstructor(type));
     }
 
     private Class<?> load(String owner) {
@@ -102,59 +105,54 @@ final class PlainConstructors {
         }
     }
 
-    private void read(Code code) {
-        Instructions instructions = new Instructions(code);
-        MethodCode.visit(loader, code.owner(), code.name(), code.descriptor(), instructions);
-        isPlain &= instructions.hasCode || code.name().equals("<clinit>");
-    }
-
     /** Follows the calls and the shared fields of one method. */
-    private final class Instructions extends MethodVisitor {
-        private final Code code;
-        private boolean hasCode;
-
-        private Instructions(Code code) {
-            super(Opcodes.ASM9);
-            this.code = code;
-        }
-
-        @Override
-        public void visitCode() {
-            hasCode = true;
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            boolean mayBeOverridden = opcode != Opcodes.INVOKESTATIC
-                    && opcode != Opcodes.INVOKESPECIAL
-                    && !owner.startsWith("java/")
-                    && !Modifier.isFinal(load(owner).getModifiers());
-            isPlain &= !mayBeOverridden;
-            reach(new Code(owner, name, descriptor, code.isInitializer()));
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (opcode == Opcodes.PUTSTATIC) {
-                isPlain &= code.name().equals("<clinit>");
-            } else if (opcode == Opcodes.GETSTATIC
-                    || (opcode == Opcodes.GETFIELD && !load(owner).isRecord())) {
-                Field field = Arrays.stream(load(owner).getDeclaredFields())
-                        .filter(each -> each.getName().equals(name))
-                        .findFirst()
-                        .orElse(null);
-                isPlain &= field != null
-                        && Modifier.isFinal(field.getModifiers())
-                        && !field.getType().isArray();
-                if (isPlain && !field.isEnumConstant()) {
-                    reach(new Code(owner, "<clinit>", "()V", true));
-                }
+    private void read(Code code) {
+        boolean isClassInitializer = code.method().name().equals("<clinit>");
+        List<CodeElement> instructions = code.method().read(loader);
+        isPlain &= !instructions.isEmpty() || isClassInitializer;
+        for (CodeElement instruction : instructions) {
+            switch (instruction) {
+                case InvokeInstruction call -> onCall(call.opcode(), MethodCode.of(call.method()), code);
+                case FieldInstruction access when access.opcode() == Opcode.PUTSTATIC -> isPlain &= isClassInitializer;
+                case FieldInstruction access ->
+                    onField(
+                            access.opcode(),
+                            access.owner().asInternalName(),
+                            access.name().stringValue());
+                case InvokeDynamicInstruction call -> isPlain &= isConcatenation(call);
+                default -> {}
             }
         }
+    }
 
-        @Override
-        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            isPlain &= bootstrap.getOwner().equals("java/lang/invoke/StringConcatFactory");
+    private void onCall(Opcode opcode, MethodCode called, Code caller) {
+        boolean mayBeOverridden = opcode != Opcode.INVOKESTATIC
+                && opcode != Opcode.INVOKESPECIAL
+                && !called.isInJdk()
+                && !Modifier.isFinal(load(called.owner()).getModifiers());
+        isPlain &= !mayBeOverridden;
+        reach(new Code(called, caller.isInitializer()));
+    }
+
+    private void onField(Opcode opcode, String owner, String name) {
+        if (opcode == Opcode.GETSTATIC
+                || (opcode == Opcode.GETFIELD && !load(owner).isRecord())) {
+            Field field = Arrays.stream(load(owner).getDeclaredFields())
+                    .filter(each -> each.getName().equals(name))
+                    .findFirst()
+                    .orElse(null);
+            isPlain &= field != null
+                    && Modifier.isFinal(field.getModifiers())
+                    && !field.getType().isArray();
+            if (isPlain && !field.isEnumConstant()) {
+                reach(new Code(new MethodCode(owner, "<clinit>", "()V"), true));
+            }
         }
+    }
+
+    private static boolean isConcatenation(InvokeDynamicInstruction call) {
+        MethodCode bootstrap =
+                MethodCode.of(call.invokedynamic().bootstrap().bootstrapMethod().reference());
+        return bootstrap.owner().equals("java/lang/invoke/StringConcatFactory");
     }
 }
