@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures what receipts, the journal and timers cost, in turns with a cluster that has none: {@code FirmFigures DIRECTORY [SECONDS
@@ -98,7 +97,7 @@ public final class FirmFigures {
         long others = put(values);
         setTimers(values, others, TIMERS / 10, deadline);
         long due = put(values) - others;
-        TimeUnit.MILLISECONDS.sleep(Duration.between(Instant.now(), deadline).toMillis());
+        Thread.sleep(Duration.between(Instant.now(), deadline));
         LongSummaryStatistics nanos = new LongSummaryStatistics();
         for (long left = due; left > 0; ) {
             long began = System.nanoTime();

@@ -3,7 +3,7 @@ package dev.quorate.core;
 import dev.quorate.crypto.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Reads the configuration that a reconfiguration leads to, once in a process. A replica needs it three times, and each client
@@ -15,7 +15,7 @@ final class NextConfigurations {
     private static final int KEPT = 4;
 
     /** The oldest first. */
-    private static final Map<Bytes, ClusterConfig> PARSED = new LinkedHashMap<>();
+    private static final SequencedMap<Bytes, ClusterConfig> PARSED = new LinkedHashMap<>();
 
     private NextConfigurations() {}
 
@@ -27,7 +27,7 @@ final class NextConfigurations {
                     new String(yaml.unsafeArray(), StandardCharsets.UTF_8), "the next configuration");
             PARSED.put(yaml.compact(), config);
             if (PARSED.size() > KEPT) {
-                PARSED.remove(PARSED.keySet().iterator().next());
+                PARSED.pollFirstEntry();
             }
         }
         return config;

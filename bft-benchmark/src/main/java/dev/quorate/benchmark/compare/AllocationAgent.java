@@ -23,9 +23,7 @@ public final class AllocationAgent {
 
     /** Connects to a port on loopback, and answers each byte with {@link #totalBytes}. */
     public static void premain(String port) {
-        Thread thread = new Thread(() -> new AllocationAgent().serve(Integer.parseInt(port)), THREAD);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name(THREAD).daemon().start(() -> new AllocationAgent().serve(Integer.parseInt(port)));
     }
 
     private void serve(int port) {

@@ -207,7 +207,7 @@ final class EtcdCluster implements Contender, AutoCloseable {
 
     private String lastLogLine(int member) throws IOException {
         List<String> lines = Files.readAllLines(log(member));
-        return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
+        return lines.isEmpty() ? "its log is empty" : lines.getLast();
     }
 
     @Override

@@ -221,7 +221,7 @@ final class LinksCommand implements Callable<Integer> {
         List<Load> loads = clientCounts(protocol).stream()
                 .map(count -> new Load(count, pipeline))
                 .toList();
-        Load last = loads.get(loads.size() - 1);
+        Load last = loads.getLast();
 
         try (ShapedLinks ourLinks = new ShapedLinks(megabits, Duration.ofMillis(delayMillis));
                 ShapedLinks etcdLinks = new ShapedLinks(megabits, Duration.ofMillis(delayMillis));
@@ -265,7 +265,7 @@ final class LinksCommand implements Callable<Integer> {
             Thread.sleep(Math.min(SETTLE_MILLIS, time.toMillis()));
             long begin = System.nanoTime();
             fault.inject();
-            Thread.sleep(time.toMillis());
+            Thread.sleep(time);
             BackgroundWriters.Period period = writers.since(begin);
             Contender.Gauges underLoad = cluster.gauges();
             writers.drain();

@@ -201,7 +201,7 @@ final class ClusterCommand implements Callable<Integer> {
                 table.addAll(comparison.measure(
                         rate + "/s",
                         terminals -> terminals.runAt(rate, rate * warmup.toSeconds() / LATER_WARMUP_DIVISOR),
-                        terminals -> terminals.runAt(rate, (transactions + rounds - 1) / rounds)));
+                        terminals -> terminals.runAt(rate, Math.ceilDiv(transactions, rounds))));
             }
             comparison.requireConsistency();
             return table;

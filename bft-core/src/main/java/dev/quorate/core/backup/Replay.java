@@ -377,8 +377,8 @@ final class Replay {
      */
     private void compare(SequenceNumber at, List<Digest> digests, List<Writes> writes, Batch batch) {
         Set<Digest> unmet = new TreeSet<>(Objects.requireNonNullElse(recorded.remove(at), Set.of()));
-        boolean isWhole = digests.size() == 1 || unmet.contains(digests.get(digests.size() - 1));
-        Writes all = writes.get(writes.size() - 1);
+        boolean isWhole = digests.size() == 1 || unmet.contains(digests.getLast());
+        Writes all = writes.getLast();
         if (all.dropped().isPresent()
                 && !unmet.contains(Results.digestOfWrites(at, all.digest()))
                 && !unmet.isEmpty()) {

@@ -347,7 +347,7 @@ public final class MapStore implements Closeable {
             }
         }
         if (furthest != null) {
-            abandoned.removeAll(List.of(furthest, abandoned.get(abandoned.size() - 1)));
+            abandoned.removeAll(List.of(furthest, abandoned.getLast()));
             release(abandoned);
         }
     }

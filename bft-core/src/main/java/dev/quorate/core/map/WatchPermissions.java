@@ -131,8 +131,7 @@ final class WatchPermissions {
         }
         known.values().removeIf(watch -> at.value() - watch.answered().value() > KNOWN_BATCHES);
         Predicate<KeyRange> isChanged = changed.index();
-        List<Watcher> newestFirst = new ArrayList<>(known.keySet());
-        Collections.reverse(newestFirst);
+        List<Watcher> newestFirst = new ArrayList<>(known.keySet()).reversed();
         Map<ClientId, Integer> asked = new TreeMap<>();
         for (Watcher watcher : newestFirst) {
             if (isChanged.test(watcher.range())

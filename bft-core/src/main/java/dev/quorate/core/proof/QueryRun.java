@@ -44,9 +44,7 @@ final class QueryRun {
             entries.add(range.next());
             isFull = entries.size() == query.limit() || visitedBytes >= RANGE_BYTES;
         }
-        rest = range.hasNext()
-                ? Optional.of(query.after(entries.get(entries.size() - 1).key()))
-                : Optional.empty();
+        rest = range.hasNext() ? Optional.of(query.after(entries.getLast().key())) : Optional.empty();
     }
 
     private Node visit(Node node, NodeId id) {

@@ -139,7 +139,7 @@ public final class TrustedReplicas {
                     "Cannot write {}, so a later start may not recognise replica {}. Provide that file with this line: {}",
                     file.get(),
                     number,
-                    lines.get(lines.size() - 1));
+                    lines.getLast());
             return false;
         }
     }

@@ -102,7 +102,7 @@ public final class StoreCheck {
             checkChunks(disk, file, findings);
         }
         List<SnapshotFile> snapshots = reading.snapshots();
-        if (!snapshots.isEmpty() && hasMap(snapshots.get(snapshots.size() - 1)) && !Engines.hasFiles(disk)) {
+        if (!snapshots.isEmpty() && hasMap(snapshots.getLast()) && !Engines.hasFiles(disk)) {
             findings.add(
                     new Finding(
                             Category.REPAIRABLE,
@@ -122,7 +122,7 @@ public final class StoreCheck {
     }
 
     private static LogEntry.Logged last(List<LogEntry.Logged> records) {
-        return records.get(records.size() - 1);
+        return records.getLast();
     }
 
     private static void checkChunks(Disk disk, SnapshotFile file, List<Finding> findings) throws IOException {

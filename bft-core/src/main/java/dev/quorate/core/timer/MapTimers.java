@@ -222,7 +222,7 @@ public final class MapTimers implements TimerSource {
     /** Sets the timer that was removed last for its next attempt, as {@link #fire} does after a failure. For internal use only. */
     public void retry(Operation timer) throws Exception {
         Firing failed = firing(timer).orElseThrow();
-        int delaySeconds = Math.min(Math.max(1, 2 * failed.attempt().delaySeconds()), LONGEST_DELAY_SECONDS);
+        int delaySeconds = Math.clamp(2L * failed.attempt().delaySeconds(), 1, LONGEST_DELAY_SECONDS);
         Timer next = new Timer(timer.bytes(), timer.time().plusSeconds(delaySeconds), timer.client());
         Attempt attempt =
                 new Attempt(next.deadline(), delaySeconds, failed.attempt().deadline());

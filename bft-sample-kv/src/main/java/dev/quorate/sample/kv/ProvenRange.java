@@ -60,8 +60,7 @@ public record ProvenRange(
                 return new ProvenRange(call.epoch(), call.position(), get.key(), after(get.key()), entries, false);
             } else if (read instanceof KvOperation.Scan scan && result instanceof KvResult.Page page) {
                 List<Entry> entries = page.entries();
-                Optional<Bytes> to =
-                        page.more() ? after(entries.get(entries.size() - 1).key()) : scan.to();
+                Optional<Bytes> to = page.more() ? after(entries.getLast().key()) : scan.to();
                 return new ProvenRange(call.epoch(), call.position(), scan.from(), to, entries, page.more());
             }
         } catch (FormatException | IndexOutOfBoundsException e) {

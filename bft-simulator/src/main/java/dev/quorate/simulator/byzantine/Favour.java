@@ -67,7 +67,7 @@ final class Favour implements Behaviour {
         ReqViewChange wish = new ReqViewChange(
                 adversary.self(), adversary.status().orElseThrow().view().next());
         List<Peer> ranked = ranking(adversary);
-        return List.of(Outgoing.of(ranked.get(ranked.size() - 1), adversary.seal(wish)));
+        return List.of(Outgoing.of(ranked.getLast(), adversary.seal(wish)));
     }
 
     private List<Peer> ranking(Adversary adversary) {

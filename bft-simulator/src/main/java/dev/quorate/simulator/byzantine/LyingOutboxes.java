@@ -8,8 +8,8 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -26,7 +26,7 @@ public final class LyingOutboxes implements Function<ClusterConfig, Outbox> {
     private final Function<ClusterConfig, Adversary> adversaries;
     private final List<Behaviour> behaviours;
     private final boolean isLimited;
-    private final Map<Epoch, ByzantineOutbox> made = new LinkedHashMap<>();
+    private final SequencedMap<Epoch, ByzantineOutbox> made = new LinkedHashMap<>();
 
     /**
      * Begins to lie in the first epoch.
@@ -52,7 +52,7 @@ public final class LyingOutboxes implements Function<ClusterConfig, Outbox> {
     public Outbox apply(ClusterConfig config) {
         made.computeIfAbsent(config.epoch(), epoch -> create(config));
         if (made.size() > EPOCHS_WITH_LIES) {
-            made.remove(made.keySet().iterator().next()).retire();
+            made.pollFirstEntry().getValue().retire();
         }
         return made.get(config.epoch());
     }

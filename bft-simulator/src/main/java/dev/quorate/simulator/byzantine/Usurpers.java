@@ -28,7 +28,7 @@ public final class Usurpers {
                     .filter(request -> !isOwn(request.view(), adversary))
                     .isPresent();
             List<Peer> others = adversary.others();
-            boolean isLate = original.to().equals(others.get(others.size() - 1));
+            boolean isLate = original.to().equals(others.getLast());
             return isForOther ? List.of() : List.of(isLate ? original.later(LATE_NANOS) : original);
         }
 

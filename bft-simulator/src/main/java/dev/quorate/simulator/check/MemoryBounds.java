@@ -26,7 +26,7 @@ public record MemoryBounds(
         Limits limits = config.limits();
         long window = limits.get(Limit.WINDOW);
         long requestsPerClient = 2L * limits.get(Limit.SESSIONS_PER_CLIENT) * limits.get(Limit.REQUESTS_PER_SESSION);
-        long sections = (window + limits.sectionPositions() - 1) / limits.sectionPositions();
+        long sections = Math.ceilDiv(window, limits.sectionPositions());
         return new MemoryBounds(
                 window,
                 config.clients().size() * requestsPerClient,

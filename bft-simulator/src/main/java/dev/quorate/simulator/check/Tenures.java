@@ -105,7 +105,7 @@ public final class Tenures {
 
         Count(ClusterConfig config) {
             long interval = config.limits().get(Limit.STATUS_INTERVAL);
-            long timeoutTicks = Math.max(2, (config.limits().get(Limit.VIEW_TIMEOUT) + interval - 1) / interval);
+            long timeoutTicks = Math.max(2, Math.ceilDiv(config.limits().get(Limit.VIEW_TIMEOUT), interval));
             f = config.f();
             longTicks = LONG_TIMEOUTS * timeoutTicks;
             ticksToCountAfresh = (config.n() - f) * longTicks;

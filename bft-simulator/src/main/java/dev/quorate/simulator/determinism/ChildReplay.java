@@ -106,7 +106,7 @@ final class ChildReplay {
         ReplicatedService first = subject.create();
         Map<String, String> declarations = new TreeMap<>(first.declarations(first.newestServiceVersion()));
         if (task.machine().has(Machine.Trait.STATIC_STATE)) {
-            fillUnsavedState(subject, runs.get(runs.size() - 1));
+            fillUnsavedState(subject, runs.getLast());
         }
         List<List<Step>> steps = new ArrayList<>();
         for (List<Recording.Call> calls : runs) {

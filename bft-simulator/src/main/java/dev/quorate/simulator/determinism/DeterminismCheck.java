@@ -130,7 +130,7 @@ public final class DeterminismCheck {
             }
             return replayer.error()
                     .map(error -> Invariant.NO_HALT.violated("The service fails in "
-                            + steps.get(steps.size() - 1).name(recording, service, words) + ": "
+                            + steps.getLast().name(recording, service, words) + ": "
                             + Objects.requireNonNullElse(error.getCause(), error)));
         }
 

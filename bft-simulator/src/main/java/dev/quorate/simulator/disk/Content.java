@@ -35,7 +35,7 @@ final class Content {
         private int size;
 
         private void resize(int bytes) {
-            int needed = (bytes + SECTOR_BYTES - 1) / SECTOR_BYTES;
+            int needed = Math.ceilDiv(bytes, SECTOR_BYTES);
             if (needed > sectors.length) {
                 int before = sectors.length;
                 sectors = Arrays.copyOf(sectors, Math.max(needed, 2 * before));
@@ -124,7 +124,7 @@ final class Content {
 
     void truncate(int size) {
         if (size < seen.size) {
-            int end = (size + SECTOR_BYTES - 1) / SECTOR_BYTES;
+            int end = Math.ceilDiv(size, SECTOR_BYTES);
             if (size % SECTOR_BYTES != 0) {
                 byte[] last = own(seen, size / SECTOR_BYTES, durable.sector(size / SECTOR_BYTES));
                 Arrays.fill(last, size % SECTOR_BYTES, SECTOR_BYTES, (byte) 0);

@@ -301,7 +301,7 @@ public final class SimulatedDisk implements Disk {
         @Override
         public int read(long position, ByteBuffer into) throws IOException {
             check();
-            int count = (int) Math.max(0, Math.min(into.remaining(), content.size() - position));
+            int count = Math.clamp(content.size() - position, 0, into.remaining());
             if (count > 0) {
                 int limit = into.limit();
                 content.read((int) position, into.limit(into.position() + count));

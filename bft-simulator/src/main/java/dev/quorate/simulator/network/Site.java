@@ -119,7 +119,7 @@ final class Site {
     }
 
     private long nanosOnWire(long bytes) {
-        long segments = (bytes + SEGMENT_BYTES - 1) / SEGMENT_BYTES;
+        long segments = Math.ceilDiv(bytes, SEGMENT_BYTES);
         return isNarrow() ? (bytes + segments * HEADER_BYTES) * 1_000_000 / Collections.min(widths) : 0;
     }
 }

@@ -107,7 +107,7 @@ public final class ReplicaWatch {
             sampleStatus();
         }
         steps.handled(event, effects);
-        left = !effects.isEmpty() && effects.get(effects.size() - 1) instanceof Effect.EndEpoch;
+        left = !effects.isEmpty() && effects.getLast() instanceof Effect.EndEpoch;
     }
 
     /**

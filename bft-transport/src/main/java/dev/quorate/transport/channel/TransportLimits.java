@@ -135,7 +135,7 @@ public record TransportLimits(
     /** Short enough for a client to detect dead connections, reconnect and get its answer before the call times out. */
     private static Duration clientIdleTimeout(Limits limits) {
         long half = limits.get(Limit.CLIENT_TIMEOUT) / 2;
-        return Duration.ofMillis(Math.max(SHORTEST_IDLE_TIMEOUT.toMillis(), Math.min(half, IDLE_TIMEOUT.toMillis())));
+        return Duration.ofMillis(Math.clamp(half, SHORTEST_IDLE_TIMEOUT.toMillis(), IDLE_TIMEOUT.toMillis()));
     }
 
     private static long queue(int frameBytes) {

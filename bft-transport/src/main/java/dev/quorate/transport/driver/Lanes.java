@@ -149,8 +149,7 @@ final class Lanes {
 
         private LaneThread(String name) {
             executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread made = new Thread(task, name);
-                made.setDaemon(true);
+                Thread made = Thread.ofPlatform().name(name).daemon().unstarted(task);
                 thread = made;
                 return made;
             });

@@ -138,10 +138,9 @@ public final class NettyReplica implements ControlledReplica {
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
         loop = new ReplicaLoop(driver, new Waiter());
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
-        thread = new Thread(this::run, name);
-        thread.setDaemon(false); // The replica keeps the process alive, so a program only has to start it.
-        closer = new Thread(this::releaseAll, name + "-closer");
-        closer.setDaemon(true);
+        // The replica keeps the process alive, so a program only has to start it.
+        thread = Thread.ofPlatform().name(name).daemon(false).unstarted(this::run);
+        closer = Thread.ofPlatform().name(name + "-closer").daemon().unstarted(this::releaseAll);
     }
 
     /** See {@link Replica.Builder#start()}. */

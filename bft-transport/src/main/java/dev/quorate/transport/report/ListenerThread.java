@@ -39,8 +39,7 @@ final class ListenerThread {
         this.name = name;
         this.listener = listener;
         this.capacity = capacity;
-        this.thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
     void start() {

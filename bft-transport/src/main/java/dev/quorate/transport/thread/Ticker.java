@@ -16,8 +16,7 @@ public final class Ticker {
     public Ticker(String name, Duration period, Runnable task) {
         this.periodNanos = period.toNanos();
         this.task = task;
-        thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
     private void run() {

@@ -36,10 +36,11 @@ public final class WorkerPool {
     /** @param onError gets an {@link Error} that has ended a thread, on that thread */
     public WorkerPool(String name, int size, Consumer<Throwable> onError) {
         for (int i = 0; i < size; i++) {
-            Thread thread = new Thread(this::work, name + "-" + i);
-            thread.setDaemon(true);
-            thread.setUncaughtExceptionHandler((ended, error) -> onError.accept(error));
-            threads.add(thread);
+            threads.add(Thread.ofPlatform()
+                    .name(name + "-" + i)
+                    .daemon()
+                    .uncaughtExceptionHandler((ended, error) -> onError.accept(error))
+                    .unstarted(this::work));
         }
     }
 

@@ -50,7 +50,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
             }
         };
         Opening opening = new Opening(confirmed, unconfirmed, log);
-        long newest = entries.isEmpty() ? 0 : entries.get(entries.size() - 1).number();
+        long newest = entries.isEmpty() ? 0 : entries.getLast().number();
         if (opening.last() != newest) {
             throw new UsigStateException(
                     Reason.CORRUPT,
@@ -78,7 +78,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
         Optional<KnownCounter> here = knownIn(epoch, known);
         List<RecordRing.Entry> marks = file.recovered();
         boolean used = !marks.isEmpty();
-        long mark = used ? marks.get(marks.size() - 1).mark() : 0;
+        long mark = used ? marks.getLast().mark() : 0;
         if (used && (here.isEmpty() || here.get().counter() < mark)) {
             throw new UsigStateException(
                     Reason.LOG_LOST,
@@ -86,7 +86,7 @@ record Opening(long confirmed, List<Digest> unconfirmed, CounterLog log) {
                             + " or further, and the replica's log knows "
                             + here.map(k -> "only " + k.counter()).orElse("nothing of it") + ". " + StateFile.ADVICE);
         }
-        long number = used ? marks.get(marks.size() - 1).number() : 0;
+        long number = used ? marks.getLast().number() : 0;
         return new Opening(here.map(KnownCounter::counter).orElse(0L), List.of(), new Marks(file, number, used, mark));
     }
 

@@ -60,6 +60,6 @@ enum RecordPlaces {
     abstract int position(int copy, int slot, int slots);
 
     private static int wholeBlocks(int bytes) {
-        return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return Math.ceilDiv(bytes, BLOCK_BYTES) * BLOCK_BYTES;
     }
 }

@@ -119,7 +119,7 @@ final class RecordRing {
      */
     private void repair(List<Entry> entries, byte[][] copies, String where) throws IOException {
         byte[] sound = image(entries);
-        int last = entries.isEmpty() ? -1 : Math.floorMod(entries.get(entries.size() - 1).number, slots);
+        int last = entries.isEmpty() ? -1 : Math.floorMod(entries.getLast().number, slots);
         int restored = 0;
         for (int copy = 0; copy < COPIES; copy++) {
             int start = copy * places.copyBytes(slots);

@@ -20,7 +20,7 @@ import dev.quorate.trace.TraceEvent.OfMessage;
 import dev.quorate.trace.TraceEvent.OfNode;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
@@ -50,7 +50,7 @@ public final class ReplicaTrace implements ReplicaObserver {
     private final LongSupplier clock;
 
     // Guarded by this.
-    private final Map<Sending, TraceMessage> open = new LinkedHashMap<>();
+    private final SequencedMap<Sending, TraceMessage> open = new LinkedHashMap<>();
     private final SortedSet<ReplicaId> stopped = new TreeSet<>();
     private long messages;
 
@@ -155,7 +155,7 @@ public final class ReplicaTrace implements ReplicaObserver {
         open.remove(sending);
         open.put(sending, sent);
         if (open.size() > MAX_OPEN_SENDINGS) {
-            open.remove(open.keySet().iterator().next());
+            open.pollFirstEntry();
         }
     }
 

@@ -11,7 +11,7 @@ import dev.quorate.core.wire.Sealer;
 import dev.quorate.core.wire.Verified;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -36,7 +36,7 @@ public final class Links {
 
     private final Set<ReplicaId> disconnected = new TreeSet<>();
     /** The questions that were sent last, oldest first. */
-    private final Map<Request, Verified<Request>> questions =
+    private final SequencedMap<Request, Verified<Request>> questions =
             new LinkedHashMap<>(2 * KEPT_QUESTIONS, 1, /* accessOrder= */ true);
 
     private ClusterConfig config;
@@ -86,7 +86,7 @@ public final class Links {
     public Verified<Request> seal(Request question) {
         Verified<Request> sealed = questions.computeIfAbsent(question, sealer::seal);
         if (questions.size() > KEPT_QUESTIONS) {
-            questions.remove(questions.keySet().iterator().next());
+            questions.pollFirstEntry();
         }
         return sealed;
     }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,7 +34,7 @@ public final class Probes {
     private final CallTimes times;
 
     /** The time of each recent probe, oldest first. */
-    private final Map<RequestId, Long> sent = new LinkedHashMap<>();
+    private final SequencedMap<RequestId, Long> sent = new LinkedHashMap<>();
 
     private final Map<ReplicaId, Long> lastProbe = new TreeMap<>();
 
@@ -157,7 +158,7 @@ public final class Probes {
                 links.self, session + count++ % (2 * REMEMBERED) * RequestId.SESSION_STEP, RequestId.QUESTION));
         sent.putIfAbsent(id, clock);
         if (sent.size() > REMEMBERED) {
-            sent.remove(sent.keySet().iterator().next());
+            sent.pollFirstEntry();
         }
         Verified<Request> question = links.seal(new Request(id, Bytes.EMPTY));
         for (ReplicaId replica : due) {

@@ -349,7 +349,7 @@ final class OutstandingRequests {
                             .mapToLong(request -> request.request.message().weight())
                             .sum());
             // If a later request has its result, only replies are missing, and replicas need not wait for the last one.
-            Outstanding named = owed.get(owed.get(0).id().number() < lastExecuted ? 0 : owed.size() - 1);
+            Outstanding named = owed.getFirst().id().number() < lastExecuted ? owed.getFirst() : owed.getLast();
             Reservation reservation = new Reservation(named.id(), length, true);
             Map<Question, Verified<Request>> sealed = new EnumMap<>(Question.class);
             for (ReplicaId replica : toAsk) {

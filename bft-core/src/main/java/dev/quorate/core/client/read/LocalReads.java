@@ -33,7 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
 
 /**
@@ -81,7 +81,7 @@ public final class LocalReads {
     /** By the number of the call. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-    private final Set<Pending> unsent = new LinkedHashSet<>();
+    private final SequencedSet<Pending> unsent = new LinkedHashSet<>();
     private final AnswerBudget budget = new AnswerBudget(this::inFlight);
 
     private ReplicaKeys keys = ReplicaKeys.NONE;
@@ -137,7 +137,7 @@ public final class LocalReads {
     /** Called at the end of each event. */
     public void sendWaiting(List<ClientEffect> effects) {
         while (!unsent.isEmpty() && inFlight() < maxInFlight() && bytesInFlight < MAX_BYTES && budget.room(0) > 0) {
-            Pending read = unsent.iterator().next();
+            Pending read = unsent.getFirst();
             Optional<ReplicaInfo> replica = keys.holder(read.wish.replica().key());
             if (replica.isEmpty()) {
                 fail(read, Reason.REFUSED, "has left the cluster: choose another one to read from", effects);

@@ -6,7 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Watch;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -29,7 +29,7 @@ final class LateAnswers {
         private final Set<ReplicaId> answered = new TreeSet<>();
     }
 
-    private final Map<Place, Ended> ended = new LinkedHashMap<>();
+    private final SequencedMap<Place, Ended> ended = new LinkedHashMap<>();
 
     /** Records that a watch has ended at this position with too few answers. */
     void expect(ClientEvent.Watch wish, SequenceNumber position, Set<ReplicaId> answered) {
@@ -38,7 +38,7 @@ final class LateAnswers {
         watches.last = Math.max(watches.last, wish.ticket());
         watches.answered.addAll(answered);
         if (ended.size() > Watch.MAX_PER_SESSION) {
-            ended.remove(ended.keySet().iterator().next());
+            ended.pollFirstEntry();
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -63,7 +64,7 @@ public final class Uploads {
 
     private static final class Client {
         /** By the session's name, the least recently used first. */
-        private final Map<Long, Session> sessions = new LinkedHashMap<>(4, 0.75f, true);
+        private final SequencedMap<Long, Session> sessions = new LinkedHashMap<>(4, 0.75f, true);
 
         /** By serial number. */
         private final NavigableMap<Long, Upload> uploads = new TreeMap<>();
@@ -101,10 +102,10 @@ public final class Uploads {
     }
 
     private Session session(ClientId client, long name) {
-        Map<Long, Session> sessions = clients.computeIfAbsent(client, first -> new Client()).sessions;
+        SequencedMap<Long, Session> sessions = clients.computeIfAbsent(client, first -> new Client()).sessions;
         Session session = sessions.computeIfAbsent(name, first -> new Session());
         if (sessions.size() > creditsPerClient) {
-            sessions.remove(sessions.keySet().iterator().next());
+            sessions.pollFirstEntry();
         }
         return session;
     }

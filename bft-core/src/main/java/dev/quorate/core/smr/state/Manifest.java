@@ -103,7 +103,7 @@ public final class Manifest {
     /** How many pages a manifest is sent in; 0 if it is not paged. */
     static int pages(Bytes manifest) {
         boolean isShort = manifest.length() <= Long.BYTES + MAX_DIGESTS * Digest.LENGTH;
-        return isShort ? 0 : (manifest.length() + PAGE_BYTES - 1) / PAGE_BYTES;
+        return isShort ? 0 : Math.ceilDiv(manifest.length(), PAGE_BYTES);
     }
 
     static Bytes page(Bytes manifest, int index) {

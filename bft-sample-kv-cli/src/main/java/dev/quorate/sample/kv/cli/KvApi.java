@@ -290,10 +290,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
                                 .map(entry -> Map.entry(entry.key(), entry.value()))
                                 .toList(),
                         page.more()
-                                ? KeyRange.key(page.entries()
-                                                .get(page.entries().size() - 1)
-                                                .key())
-                                        .to()
+                                ? KeyRange.key(page.entries().getLast().key()).to()
                                 : Optional.empty()));
     }
 

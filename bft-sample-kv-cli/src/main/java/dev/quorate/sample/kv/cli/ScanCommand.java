@@ -110,7 +110,7 @@ final class ScanCommand implements Callable<Integer> {
 
     /** The smallest key after those of a page. */
     private static Bytes after(Page page) {
-        Bytes last = page.entries().get(page.entries().size() - 1).key();
+        Bytes last = page.entries().getLast().key();
         return KeyRange.key(last).to().orElseThrow();
     }
 

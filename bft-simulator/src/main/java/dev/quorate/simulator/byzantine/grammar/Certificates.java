@@ -10,7 +10,6 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.wire.Verified;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -76,9 +75,7 @@ final class Certificates {
         } else if (choices.departs("with a vote too many")) {
             return sorted(first(count + 1, votes));
         } else if (choices.departs("with votes in reverse order")) {
-            List<Signed<M>> reversed = sorted(first(count, votes));
-            Collections.reverse(reversed);
-            return reversed;
+            return sorted(first(count, votes)).reversed();
         } else if (choices.departs("with one vote twice")) {
             List<Signed<M>> rest = first(count - 1, votes);
             return with(rest, choices.pick(rest));

@@ -40,7 +40,6 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -276,17 +275,11 @@ public final class Grammar {
         List<List<NodeId>> others = parts.said(MessageType.FETCH_STATE, FetchState.class)
                 .map(FetchState::nodes)
                 .filter(nodes -> !nodes.isEmpty())
-                .flatMap(nodes -> Stream.of(nodes, reversed(nodes), nodes.subList(0, 1), List.<NodeId>of()))
+                .flatMap(nodes -> Stream.of(nodes, nodes.reversed(), nodes.subList(0, 1), List.<NodeId>of()))
                 .filter(nodes -> !nodes.equals(plain))
                 .distinct()
                 .toList();
         return parts.usually(plain, "for other nodes", others);
-    }
-
-    private static List<NodeId> reversed(List<NodeId> nodes) {
-        List<NodeId> copy = new ArrayList<>(nodes);
-        Collections.reverse(copy);
-        return copy;
     }
 
     // --- to clients

@@ -93,7 +93,7 @@ final class MinBftMessages {
             left.add(parts.usually(
                     parts.self,
                     "with a wrong name among those that left",
-                    List.of(others.get(0), others.get(others.size() - 1), unknown)));
+                    List.of(others.getFirst(), others.getLast(), unknown)));
         }
         Collections.sort(left);
         return new MinNewView(sender, parts.view(), low(), left);

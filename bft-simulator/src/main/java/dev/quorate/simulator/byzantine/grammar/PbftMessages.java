@@ -173,7 +173,7 @@ final class PbftMessages {
         if (choices.departs("with a proposal too many")) {
             digests.add(choices.pick(proposals.digestsAt(outcome.high().next())));
         } else if (!digests.isEmpty() && choices.departs("with a proposal too few")) {
-            digests.remove(digests.size() - 1);
+            digests.removeLast();
         }
         List<Signed<PrePrepare>> signed = new ArrayList<>();
         for (Digest digest : digests) {

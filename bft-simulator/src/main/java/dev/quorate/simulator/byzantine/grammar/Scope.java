@@ -18,6 +18,6 @@ public record Scope(View view, List<SequenceNumber> positions, long timeMillis, 
     }
 
     SequenceNumber last() {
-        return positions.get(positions.size() - 1);
+        return positions.getLast();
     }
 }

@@ -168,8 +168,8 @@ public final class SimClient implements SimNetwork.Node {
     private void open(int operations) {
         sessions.add(new SimSession(world, this, nextSession(), operations, plan.pipeline(), random));
         world.coverage().count("client opens a session");
-        epochs.forEach(sessions.get(sessions.size() - 1).driver()::take);
-        sessions.get(sessions.size() - 1).start();
+        epochs.forEach(sessions.getLast().driver()::take);
+        sessions.getLast().start();
     }
 
     /** The last round, which correct replicas have to complete: a few more operations in a new session. */
@@ -309,8 +309,8 @@ public final class SimClient implements SimNetwork.Node {
 
     /** Each new session replays these. A renewal includes the ones before it, so a long row of them is cut short. */
     private void remember(Verified<Handover> end) {
-        if (epochs.size() >= MANY_EPOCHS && isRenewal(end) && isRenewal(epochs.get(epochs.size() - 1))) {
-            epochs.remove(epochs.size() - 1);
+        if (epochs.size() >= MANY_EPOCHS && isRenewal(end) && isRenewal(epochs.getLast())) {
+            epochs.removeLast();
         }
         epochs.add(end);
     }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -31,7 +32,7 @@ public final class Capacity {
     private final Memory memory;
 
     /** Connections that have not shown the token, the oldest first. They cannot take the places of those that have. */
-    private final Set<Connection> strangers = new LinkedHashSet<>();
+    private final SequencedSet<Connection> strangers = new LinkedHashSet<>();
 
     private final Set<Connection> callers = new HashSet<>();
     private final Set<Connection> watches = new HashSet<>();
@@ -60,7 +61,7 @@ public final class Capacity {
 
     void accept(Connection connection) {
         if (strangers.size() >= maxConnections) {
-            Connection oldest = strangers.iterator().next();
+            Connection oldest = strangers.getFirst();
             strangers.remove(oldest);
             oldest.close();
         }

@@ -64,7 +64,7 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
 
         /** The cursor for the next page; empty after the last one. */
         public Optional<Bytes> next() {
-            return hasMore ? Optional.of(entries.get(entries.size() - 1).key()) : Optional.empty();
+            return hasMore ? Optional.of(entries.getLast().key()) : Optional.empty();
         }
 
         public List<Bytes> values() {

@@ -143,7 +143,7 @@ public final class SharedMap<V> {
     private List<String> keys(Optional<String> after, int limit) {
         List<String> all = new ArrayList<>();
         for (boolean hasMore = true; hasMore && all.size() < limit; ) {
-            Optional<String> last = all.isEmpty() ? after : Optional.of(all.get(all.size() - 1));
+            Optional<String> last = all.isEmpty() ? after : Optional.of(all.getLast());
             int left = limit - all.size();
             Keys page = caller.read(calls -> calls.keys(name, last, left));
             all.addAll(page.keys());

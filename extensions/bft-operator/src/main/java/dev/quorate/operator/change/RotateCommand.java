@@ -133,8 +133,7 @@ final class RotateCommand implements Callable<Integer> {
     private static List<List<Member>> inSteps(List<Member> members, int f) {
         Map<Boolean, List<Member>> byKind = members.stream().collect(Collectors.partitioningBy(Member::isReplica));
         List<Member> clients = byKind.get(false);
-        List<List<Member>> all =
-                groups(clients, Math.max(FEW_CLIENTS, (clients.size() + CLIENT_STEPS - 1) / CLIENT_STEPS));
+        List<List<Member>> all = groups(clients, Math.max(FEW_CLIENTS, Math.ceilDiv(clients.size(), CLIENT_STEPS)));
         all.addAll(groups(byKind.get(true), Math.max(1, f)));
         return all;
     }

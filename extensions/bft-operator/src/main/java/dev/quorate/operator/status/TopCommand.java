@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,7 +67,7 @@ public final class TopCommand implements Callable<Integer> {
                 out.flush();
                 executed = most;
                 before = now;
-                TimeUnit.NANOSECONDS.sleep(ROUND.toNanos());
+                Thread.sleep(ROUND);
             }
         }
         return 0;

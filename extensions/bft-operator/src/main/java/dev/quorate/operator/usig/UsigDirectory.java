@@ -11,7 +11,6 @@ import dev.quorate.usig.UsigContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,8 +75,7 @@ record UsigDirectory(ClusterFolder folder, OptionalInt number) {
         if (PrivateFiles.exists(folder.configFile())) {
             files.add(folder.configFile());
         }
-        Collections.reverse(files);
-        for (Path file : files) {
+        for (Path file : files.reversed()) {
             ClusterConfig config = ClusterConfig.load(file);
             if (config.usig().isPresent()
                     && config.replicaNumbered(number.getAsInt()).isPresent()) {

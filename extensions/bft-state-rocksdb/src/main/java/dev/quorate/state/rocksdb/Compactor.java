@@ -124,8 +124,7 @@ final class Compactor implements Closeable {
             isAutomatic = hasRoom;
         }
         if (running == null && excessBytes(tables) > 0 && hasRoom(free, liveBytes)) {
-            running = new Thread(this::compactAll, "quorate-compaction");
-            running.setDaemon(true);
+            running = Thread.ofPlatform().name("quorate-compaction").daemon().unstarted(this::compactAll);
             running.start();
         }
     }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -41,7 +41,7 @@ final class Salvage implements AutoCloseable {
 
     private final List<Table> tables = new ArrayList<>();
     /** The least recently used one first. */
-    private final Map<Path, SstFileReader> readers = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<Path, SstFileReader> readers = new LinkedHashMap<>(16, 0.75f, true);
     /** The records of the WALs; null if they are unreadable. */
     private RocksDB recent;
 
@@ -129,7 +129,7 @@ final class Salvage implements AutoCloseable {
         SstFileReader reader = readers.get(file);
         if (reader == null) {
             if (readers.size() == MAX_OPEN_TABLES) {
-                readers.remove(readers.keySet().iterator().next()).close();
+                readers.pollFirstEntry().getValue().close();
             }
             reader = new SstFileReader(options);
             try {

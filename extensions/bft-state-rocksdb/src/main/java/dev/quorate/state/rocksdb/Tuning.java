@@ -60,7 +60,7 @@ final class Tuning implements AutoCloseable {
      * Larger tables would need as much memory, and more free space for a compaction.
      */
     Tuning(long fileDescriptors) {
-        openFiles = (int) Math.max(MIN_OPEN_FILES, Math.min(fileDescriptors / 4, MAX_OPEN_FILES));
+        openFiles = Math.clamp(fileDescriptors / 4, MIN_OPEN_FILES, MAX_OPEN_FILES);
     }
 
     /** New options, which the caller closes before this. */

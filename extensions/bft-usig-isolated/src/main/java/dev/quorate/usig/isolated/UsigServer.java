@@ -71,9 +71,7 @@ final class UsigServer implements Closeable {
         synchronized (this) {
             if (client == null && !closed) {
                 client = accepted;
-                Thread worker = new Thread(() -> serve(accepted), "usig-client");
-                worker.setDaemon(true);
-                worker.start();
+                Thread.ofPlatform().name("usig-client").daemon().start(() -> serve(accepted));
                 return;
             }
         }

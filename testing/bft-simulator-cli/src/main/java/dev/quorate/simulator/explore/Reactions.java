@@ -40,7 +40,7 @@ final class Reactions {
     /** The state after an undisturbed round. */
     Local usual(Local from, Round round, List<List<Letter>> inbox) {
         List<Local> after = steps(from, round, Move.Choice.ALL.inputs(round, inbox));
-        return after.isEmpty() ? from : after.get(after.size() - 1);
+        return after.isEmpty() ? from : after.getLast();
     }
 
     /**
@@ -60,7 +60,7 @@ final class Reactions {
                     Local state = after.get(count - 1);
                     options.putIfAbsent(state.print(), new Option(whole.upTo(count), state));
                 }
-                if (after.get(after.size() - 1).print() == from.print()) {
+                if (after.getLast().print() == from.print()) {
                     break; // All messages together cause nothing, so no part of them does.
                 }
             }

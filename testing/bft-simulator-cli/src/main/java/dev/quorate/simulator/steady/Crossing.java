@@ -112,7 +112,7 @@ final class Crossing {
             neighbour.ifPresent(run.testbed()::addNeighbour);
             int rotation = setting.replicas() * TENURE_SECONDS;
             run.settle();
-            run.pass(setting.seconds().orElse((LEAST_SECONDS + rotation - 1) / rotation * rotation));
+            run.pass(setting.seconds().orElse(Math.ceilDiv(LEAST_SECONDS, rotation) * rotation));
             acts.values().stream().min(Long::compare).ifPresent(least -> run.state(Figure.ACTS, least));
             return run.measurement();
         }

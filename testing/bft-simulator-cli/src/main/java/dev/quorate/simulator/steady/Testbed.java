@@ -260,7 +260,7 @@ final class Testbed {
 
     /** The last replica, which no case corrupts. */
     SimReplica witness() {
-        return replicas.get(replicas.size() - 1);
+        return replicas.getLast();
     }
 
     /** The id of the current primary. */

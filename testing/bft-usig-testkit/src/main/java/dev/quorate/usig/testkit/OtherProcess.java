@@ -52,9 +52,7 @@ final class OtherProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         commands = new PrintStream(process.getOutputStream(), true, UTF_8);
-        Thread reader = new Thread(this::read, "other-process");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("other-process").daemon().start(this::read);
     }
 
     private static Map<String, String> properties() {

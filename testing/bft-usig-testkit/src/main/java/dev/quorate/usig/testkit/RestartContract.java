@@ -219,7 +219,7 @@ public interface RestartContract extends HasWorkbench {
         assertThat(next.ui().epoch()).isEqualTo(usig.identity().epoch());
         assertThat(verifier.verify(next.message(), next.ui())).isTrue();
         if (usig.durability() == UsigDurability.VOLATILE && !created.isEmpty()) {
-            assertApart(context, before, created.get(created.size() - 1), usig.identity(), next);
+            assertApart(context, before, created.getLast(), usig.identity(), next);
         }
         return all;
     }

@@ -64,7 +64,7 @@ final class Trial {
     /** The next identifier has the next counter, and verifies. Confirms all before it. */
     void assertWorks() throws IOException {
         assertThat(create()).as("the failure of createUi").isEmpty();
-        assertThat(unconfirmed.get(unconfirmed.size() - 1).ui().counter()).isEqualTo(last());
+        assertThat(unconfirmed.getLast().ui().counter()).isEqualTo(last());
         UsigVerifier verifier = bench.verifier(context, identity);
         assertThat(unconfirmed).allMatch(issued -> verifier.verify(issued.message(), issued.ui()));
         confirmAllButTheLast();
@@ -170,9 +170,8 @@ final class Trial {
             List<IssuedUi> again = usig.certificatesAfter(confirmed);
             assertThat(again).as("the unconfirmed identifiers").hasSize(unconfirmed.size() + (moved ? 1 : 0));
             if (moved) {
-                unconfirmed.add(
-                        new IssuedUi(inDoubt.get(), again.get(again.size() - 1).ui()));
-                assertThat(again.get(again.size() - 1).ui().counter()).isEqualTo(last());
+                unconfirmed.add(new IssuedUi(inDoubt.get(), again.getLast().ui()));
+                assertThat(again.getLast().ui().counter()).isEqualTo(last());
             }
             Expectations.assertSame(bench.verifier(context, identity), again, unconfirmed);
         }

@@ -176,7 +176,7 @@ public final class Workbench {
 
     /** That of the USIG that was opened last. */
     UsigDurability durability() {
-        return opened.get(opened.size() - 1).durability();
+        return opened.getLast().durability();
     }
 
     int damagedPlaces() {

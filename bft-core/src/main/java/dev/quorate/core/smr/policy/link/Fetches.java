@@ -104,7 +104,7 @@ public final class Fetches<K extends Comparable<K>> {
         private boolean findsOverdue(Request request) {
             boolean isMeasured = 2 * rate.windowBytes() >= request.bytes;
             long expected = Math.max(rate.latencyTicks(tick), isMeasured ? 0 : request.floorTicks);
-            return tick - request.sentAt > Math.min(MAX_PATIENCE_TICKS, Math.max(MIN_PATIENCE_TICKS, 2 * expected));
+            return tick - request.sentAt > Math.clamp(2 * expected, MIN_PATIENCE_TICKS, MAX_PATIENCE_TICKS);
         }
 
         private boolean isResponsive() {

@@ -87,8 +87,7 @@ public final class RenewalDelay {
     public boolean hasJustRejoined(ReplicaId replica) {
         List<List<Integer>> rejoined = ends.rejoined();
         return !rejoined.isEmpty()
-                && rejoined.get(rejoined.size() - 1)
-                        .contains(config.replica(replica).number());
+                && rejoined.getLast().contains(config.replica(replica).number());
     }
 
     public void onTick() {

@@ -92,7 +92,7 @@ public final class ViewTimeout {
 
     /** At least two, since the first interval may end as soon as a request arrives. */
     private static long ticksOf(long millis, long intervalMillis) {
-        return Math.max(2, (millis + intervalMillis - 1) / intervalMillis);
+        return Math.max(2, Math.ceilDiv(millis, intervalMillis));
     }
 
     /** A status interval has passed. */

@@ -64,7 +64,7 @@ record Bench(
         List<KvClient> connected = new ArrayList<>();
         List<KvClient> scanners = new ArrayList<>();
         try {
-            int most = loads.get(loads.size() - 1).clients();
+            int most = loads.getLast().clients();
             boolean scans = state.filter(BenchState::scans).isPresent();
             Connections.open(most + (scans ? 1 : 0), folder, config, timeout, connected, progress);
             if (scans) {
@@ -78,7 +78,7 @@ record Bench(
             for (int i = loads.size() - 1; i >= 0; i--) {
                 BenchLoad load = loads.get(i);
                 while (connected.size() > load.clients()) {
-                    connected.remove(connected.size() - 1).close();
+                    connected.removeLast().close();
                 }
                 if (loads.size() > 1) {
                     progress.say(load.name());

@@ -271,7 +271,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private static int mostClients(List<BenchLoad> loads) {
-        return loads.get(loads.size() - 1).clients();
+        return loads.getLast().clients();
     }
 
     private int measure(

@@ -53,7 +53,7 @@ record PlotAxis(List<Double> ticks, DoubleUnaryOperator scale, double start, dou
     /** Where a value is in the picture. */
     double at(double value) {
         double from = scale.applyAsDouble(ticks.get(0));
-        double to = scale.applyAsDouble(ticks.get(ticks.size() - 1));
+        double to = scale.applyAsDouble(ticks.getLast());
         return start + (scale.applyAsDouble(value) - from) / (to - from) * (end - start);
     }
 }

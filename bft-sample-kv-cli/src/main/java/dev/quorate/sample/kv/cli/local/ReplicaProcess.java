@@ -204,7 +204,7 @@ public final class ReplicaProcess {
             return;
         }
         List<String> lines = Files.readAllLines(log);
-        String last = lines.isEmpty() ? "" : ": " + lines.get(lines.size() - 1);
+        String last = lines.isEmpty() ? "" : ": " + lines.getLast();
         throw CliException.failure(id + " has ended with exit code " + exitCode() + last);
     }
 

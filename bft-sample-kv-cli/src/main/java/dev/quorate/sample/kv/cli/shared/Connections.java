@@ -71,7 +71,7 @@ public final class Connections {
     /** The configuration for a client that goes on trying for that long. */
     public static ClusterConfig withTimeout(ClusterConfig config, Duration timeout) {
         Limit limit = Limit.CLIENT_TIMEOUT;
-        int millis = (int) Math.max(limit.min(), Math.min(timeout.toMillis(), limit.max()));
+        int millis = Math.clamp(timeout.toMillis(), limit.min(), limit.max());
         return config.withLimits(config.limits().with(limit, millis));
     }
 

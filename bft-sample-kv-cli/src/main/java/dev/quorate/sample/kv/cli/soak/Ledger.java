@@ -16,7 +16,8 @@ final class Ledger implements AutoCloseable {
     private static final long PAUSE_MILLIS = 20;
 
     private final KvClient kv;
-    private final Thread writer = new Thread(this::keepWriting, "soak-ledger");
+    private final Thread writer =
+            Thread.ofPlatform().name("soak-ledger").daemon().unstarted(this::keepWriting);
 
     /** Fair, so that a check gets its turn. */
     private final Lock lock = new ReentrantLock(true);
@@ -28,7 +29,6 @@ final class Ledger implements AutoCloseable {
 
     Ledger(KvClient kv) {
         this.kv = kv;
-        writer.setDaemon(true);
     }
 
     void start() {

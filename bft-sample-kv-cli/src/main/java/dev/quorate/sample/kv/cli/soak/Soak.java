@@ -65,7 +65,7 @@ record Soak(LocalCluster cluster, KvClient kv, Progress progress) {
         cluster.start(victim);
         inBulk(kv::delete);
         awaitHealth();
-        Thread.sleep(REST.toMillis());
+        Thread.sleep(REST);
         return measure();
     }
 

@@ -106,6 +106,6 @@ public interface Waiter {
 
     /** Converts a duration to nanoseconds, clamped to the range from 0 to {@link #NEVER}. */
     static long nanos(Duration span) {
-        return Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(span), NEVER));
+        return Math.clamp(TimeUnit.NANOSECONDS.convert(span), 0, NEVER);
     }
 }
