@@ -10,7 +10,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -50,7 +49,7 @@ final class Terminals implements AutoCloseable {
         List<Callable<Void>> work = terminals.stream()
                 .<Callable<Void>>map(terminal -> () -> {
                     for (long due = dueTimes.getAsLong(); due - end < 0; due = dueTimes.getAsLong()) {
-                        sleepUntil(due);
+                        Thread.sleep(Duration.ofNanos(due - System.nanoTime()));
                         terminal.runNext();
                         latencies.recordValue(System.nanoTime() - due);
                     }
@@ -65,16 +64,6 @@ final class Terminals implements AutoCloseable {
             throw CliException.failure("a transaction failed: " + e.getCause().getMessage(), e);
         }
         return latencies;
-    }
-
-    /** {@link Thread#sleep} rounds up to milliseconds in Java 17, which would add half of one to each latency. */
-    private static void sleepUntil(long due) throws InterruptedException {
-        while (due - System.nanoTime() > 0) {
-            LockSupport.parkNanos(due - System.nanoTime());
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-        }
     }
 
     @Override

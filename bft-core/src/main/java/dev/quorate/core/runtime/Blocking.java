@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * How the blocking methods of a client wait for a call. No monitor is held meanwhile, so virtual threads are not pinned.
+ * How the blocking methods of a client wait for a call.
  *
  * <p>A failed call throws its {@link InvocationException} with the caller's stack, or a {@link CompletionException} around any
  * other failure.

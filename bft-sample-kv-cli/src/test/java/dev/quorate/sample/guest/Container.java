@@ -14,17 +14,14 @@ import java.util.concurrent.TimeUnit;
 public final class Container {
     private Container() {}
 
-    /** The arguments are the number of deployments, and those of the application. Waits for each class loader to be collected, but
-     * for the last: Java 17 caches a method handle with one of its classes. */
+    /** The arguments are the number of deployments, and those of the application. Waits for each class loader to be collected. */
     public static void main(String[] args) throws Exception {
-        WeakReference<ClassLoader> earlier = new WeakReference<>(null);
         for (int i = 0; i < Integer.parseInt(args[0]); i++) {
             WeakReference<ClassLoader> loader = deploy(Arrays.copyOfRange(args, 1, args.length));
-            while (!earlier.refersTo(null)) {
+            while (!loader.refersTo(null)) {
                 System.gc();
                 TimeUnit.MILLISECONDS.sleep(200);
             }
-            earlier = loader;
         }
     }
 

@@ -17,7 +17,7 @@ final class BackupAnswers {
     private static final int MAX_ANSWERS = 32;
     private static final int MAX_BYTES = 4 << 20;
 
-    /** An empty element only wakes the thread. Unlike a monitor, the queue does not pin a virtual thread that waits. */
+    /** An empty element only wakes the thread. */
     private final BlockingQueue<Optional<BackupPart>> waiting = new LinkedBlockingQueue<>();
 
     private boolean isOpen;

@@ -84,7 +84,7 @@ final class ClientThreads {
         helper.shutdown();
         var end = loops.shutdownGracefully(0, STOP_TIMEOUT_MILLIS / 2, TimeUnit.MILLISECONDS);
         if (!inEventLoop()) {
-            // Netty's own wait holds a monitor, which pins a virtual thread.
+            // Netty's own wait throws on its global executor, where a program's shutdown listener may close a client.
             CompletableFuture<Void> ended = new CompletableFuture<>();
             var _ = end.addListener(any -> ended.complete(null));
             Blocking.awaitUninterruptibly(ended, Duration.ofMillis(STOP_TIMEOUT_MILLIS));
