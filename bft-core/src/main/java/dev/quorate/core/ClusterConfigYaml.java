@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
@@ -439,8 +440,30 @@ final class ClusterConfigYaml {
         return COMMENT.matcher(write(config)).replaceAll("$1");
     }
 
+    /**
+     * The text with the comments of release 1.0. Administrators sign it below level 8, so it must never change. Before you reword a
+     * comment or a {@link Limit#meaning}, keep its present wording here.
+     */
+    static String withEarlierComments(ClusterConfig config) {
+        return write(config, ": take the # away to change it.", limit -> switch (limit) {
+            case CHECKPOINT_INTERVAL -> "K: a checkpoint after every K batches";
+            case WINDOW -> "L: batches ordered beyond the last stable checkpoint; a multiple of K";
+            case PIPELINE_DEPTH -> "P: batches proposed and not yet committed";
+            case SESSIONS_PER_CLIENT -> "S_c: the least recently used is evicted";
+            case REQUESTS_PER_SESSION -> "W_c: outstanding requests, replies kept";
+            case VIEW_TIMEOUT -> "how long a primary may be silent at first; its tenure lasts three times that";
+            default -> limit.meaning();
+        });
+    }
+
     static String write(ClusterConfig config) {
-        // Below level 8, administrators sign this text, so all releases must write it alike there.
+        return write(
+                config,
+                ".\n# Change them with the command 'limits set'. After the first reconfiguration, a replica refuses to start with edited limits.",
+                Limit::meaning);
+    }
+
+    private static String write(ClusterConfig config, String howToChangeLimits, Function<Limit, String> meaning) {
         boolean isFormatLast = config.epoch().isFirst() || config.versions().has(Versions.Feature.REQUIRED_LAST_KEY);
         String format = "format: " + FORMAT + "\n";
         StringBuilder out = new StringBuilder();
@@ -493,10 +516,9 @@ final class ClusterConfigYaml {
         }
         out.append(administrators(config.administrators())).append(epoch(config.epoch()));
         out.append(recoveries(config.recoveries()));
-        out.append("\n"
-                        + "# Limits and periods, the same for all members. A line that starts with # shows a"
-                        + " default: take the #")
-                .append(" away to change it.\nlimits:\n");
+        out.append("\n# Limits and periods, the same for all members. A line that starts with # shows a default")
+                .append(howToChangeLimits)
+                .append("\nlimits:\n");
         for (Limit limit : Limit.values()) {
             if (!Limits.existsAt(limit, config.versions())) {
                 continue;
@@ -509,7 +531,7 @@ final class ClusterConfigYaml {
                     .append("  # ")
                     .append(limit.unit())
                     .append("; ")
-                    .append(limit.meaning())
+                    .append(meaning.apply(limit))
                     .append('\n');
         }
         if (isFormatLast) {

@@ -42,7 +42,7 @@ public enum Limit {
      * change. New clusters with more than four replicas therefore keep the defaults of this limit and of
      * {@code window}.
      */
-    CHECKPOINT_INTERVAL("checkpointInterval", 64, 1, 1 << 20, "batches", "K: a checkpoint after every K batches"),
+    CHECKPOINT_INTERVAL("checkpointInterval", 64, 1, 1 << 20, "batches", "batches between checkpoints"),
     /**
      * Batches ordered beyond the stable checkpoint (<i>L</i>).
      *
@@ -55,7 +55,7 @@ public enum Limit {
             2,
             1 << 21,
             "batches",
-            "L: batches ordered beyond the last stable checkpoint; a multiple of K"),
+            "batches ordered beyond the last stable checkpoint; a multiple of checkpointInterval"),
     /**
      * Total size of the batches in the window.
      *
@@ -77,11 +77,23 @@ public enum Limit {
             "bytes",
             "executed batches kept for replicas that are behind by less than that"),
     /** Batches proposed but not yet committed. */
-    PIPELINE_DEPTH("pipelineDepth", 8, 1, 65_536, "batches", "P: batches proposed and not yet committed"),
+    PIPELINE_DEPTH("pipelineDepth", 8, 1, 65_536, "batches", "batches proposed and not yet committed"),
     /** Sessions with one client's key. Beyond this, the least recently used one is evicted. */
-    SESSIONS_PER_CLIENT("sessionsPerClient", 16, 1, 65_536, "sessions", "S_c: the least recently used is evicted"),
+    SESSIONS_PER_CLIENT(
+            "sessionsPerClient",
+            16,
+            1,
+            65_536,
+            "sessions",
+            "sessions of one client; beyond this, the least recently used one is evicted"),
     /** Requests in flight, and replies retained. */
-    REQUESTS_PER_SESSION("requestsPerSession", 64, 1, 65_536, "requests", "W_c: outstanding requests, replies kept"),
+    REQUESTS_PER_SESSION(
+            "requestsPerSession",
+            64,
+            1,
+            65_536,
+            "requests",
+            "requests that one session may have in flight, and replies kept for it"),
     /**
      * Results retained for retransmission, across all clients.
      *
@@ -104,12 +116,7 @@ public enum Limit {
             "idleStatusIntervalMillis", 1_000, 10, 600_000, "ms", "how often an idle replica says where it is"),
     /** Initial timeout for a silent primary, whose tenure, or minimum term, is 3 or 20 times this. */
     VIEW_TIMEOUT(
-            "viewTimeoutMillis",
-            1_000,
-            50,
-            600_000,
-            "ms",
-            "how long a primary may be silent at first; its tenure lasts three times that"),
+            "viewTimeoutMillis", 1_000, 50, 600_000, "ms", "initial timeout after which a silent primary is replaced"),
     /** When a client retransmits to all replicas. It complains about calls that take half as long. */
     CLIENT_RETRY(
             "clientRetryMillis",
@@ -242,7 +249,7 @@ public enum Limit {
         return unit;
     }
 
-    /** Returns the comment in {@code cluster.yaml}. Administrators sign that text, so all releases of a level must word it alike. */
+    /** Returns the short description that {@code cluster.yaml} and the command {@code limits} show. */
     public String meaning() {
         return meaning;
     }

@@ -316,7 +316,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
     static Bytes textOf(ClusterConfig current, ClusterConfig next) {
         return next.versions().has(Versions.Feature.CANONICAL_CHANGES)
                 ? canonicalText(current, next)
-                : Excerpt.quotable(current, next, next.toYaml());
+                : Excerpt.quotable(current, next, ClusterConfigYaml.withEarlierComments(next));
     }
 
     private static Bytes canonicalText(ClusterConfig current, ClusterConfig next) {

@@ -83,6 +83,18 @@ class CanonicalTextTest {
         change(text(inForce(7))).requireCanonical(inForce(7));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void theFileThatUsersReadHasThePresentCommentsAtEveryLevel(int level) {
+        String file = inForce(level).toYaml();
+
+        assertThat(file)
+                .contains("'limits set'", "initial timeout after which a silent primary is replaced")
+                .doesNotContain("take the # away", "three times")
+                .doesNotContainPattern("; (K|L|P|S_c|W_c):");
+        assertThat(ClusterConfig.parse(file)).isEqualTo(inForce(level));
+    }
+
     @Test
     void theRaiseToLevel8HasTheCanonicalTextToo() {
         ClusterConfig raised = ClusterChange.of(inForce(7)).raiseLevel().next();
