@@ -275,7 +275,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     protected final byte[] execute(Operation operation, StateMap state) throws Exception {
-        return objects.recorder().transact(() -> objects.execute(operation, state));
+        return objects.recorder().transact(operation, () -> objects.execute(operation, state));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -244,6 +245,26 @@ class JournalTest {
         assertThat(page.missed()).isEqualTo(accepted - 1);
         assertThat(page.entries()).map(JournalEntry::number).containsExactly(accepted, accepted + 1);
         assertThat(service.state().size()).isEqualTo(size - accepted + 1);
+    }
+
+    /** The text of level 7 is that of release 1.0. */
+    @ParameterizedTest
+    @CsvSource({"7, raise bytesPerClient in a new service version", "8, raise the limit journalMib"})
+    void theRefusalOfAFullShareHasTheTextOfItsLevelAlsoAsAStoredOutcome(int level, String remedy) {
+        String text = "This client's share of the journal has no room for the call, so the call has not run."
+                + " Wait until old entries expire, or " + remedy;
+        LocalClient client = LocalClient.of(
+                service(RULES.bytesPerClient(1)),
+                new CallRules(level, CallRules.newest().limits()));
+        Desk keyed = ObjectClient.of(Desk.class, new CallKey("k").on(client.as(1)));
+        assertThatThrownBy(() -> keyed.file(new Note("a")))
+                .hasMessage(text)
+                .matches(e -> Journal.isFull((InvocationException) e));
+
+        client.setLimit(Limit.JOURNAL_MIB, 1);
+
+        assertThat(runs(client.as(1), file("a"))).isTrue();
+        assertThatThrownBy(() -> keyed.file(new Note("a"))).hasMessage(text);
     }
 
     @Test

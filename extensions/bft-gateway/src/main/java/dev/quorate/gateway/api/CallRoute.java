@@ -139,7 +139,7 @@ final class CallRoute {
                         : CompletableFuture.failedFuture(explain(failure)));
     }
 
-    /** The journal's refusal is a replicated result, older than the limit that ends it. Beside a receipt, it has to stay as signed. */
+    /** Gives the remedy for a full journal, which the refusal of level 7 lacks. Beside a receipt, a refusal has to stay as signed. */
     private Problem explain(Throwable failure) {
         return failure instanceof InvocationException refusal && Journal.isFull(refusal)
                 ? new Problem(

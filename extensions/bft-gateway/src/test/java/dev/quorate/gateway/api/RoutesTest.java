@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class RoutesTest {
@@ -143,13 +144,15 @@ class RoutesTest {
         assertThat(text(call("transfer", PAY, "k"))).contains("429", "keyedCallMib");
     }
 
-    @Test
-    void aFullJournalNamesTheLimitToRaise() {
+    @ParameterizedTest
+    @ValueSource(ints = {7, 8})
+    void aFullJournalNamesTheLimitToRaise(int level) {
         ObjectService bank = Bank.service(null)
                 .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1));
-        routes = new Routes(LocalClient.of(bank), OPTIONAL_KEYS);
+        routes = new Routes(
+                LocalClient.of(bank, new CallRules(level, CallRules.newest().limits())), OPTIONAL_KEYS);
         assertThat(text(call("transfer", PAY))).contains("409", "journalMib");
-        assertThat(text(call("transfer", PAY, "k"))).contains("409", "journalMib");
+        assertThat(text(call("transfer", PAY, "k"))).contains("409", "journalMib", "retry with a new");
     }
 
     @Test

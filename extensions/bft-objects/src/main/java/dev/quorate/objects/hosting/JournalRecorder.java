@@ -165,11 +165,18 @@ public final class JournalRecorder {
         if (!operation.isTimer()) {
             mustRelease = operation.rules().has(Versions.Feature.SAFE_JOURNAL_BOUNDS) && isReleasing(operation);
             if (!mustRelease) {
-                throw new OperationRefusedException(JournalStore.FULL);
+                throw noRoomFor(operation);
             }
         } else if (!operation.rules().has(Versions.Feature.FAIR_TIMERS)) {
             pausedUntil = operation.time().plus(inForce.keptFor()).plusMillis(1);
         }
+    }
+
+    private static OperationRefusedException noRoomFor(Operation operation) {
+        return new OperationRefusedException(
+                operation.rules().has(Versions.Feature.ADVICE_FOR_CALLERS)
+                        ? JournalStore.FULL
+                        : JournalStore.EARLIER_FULL);
     }
 
     private boolean isReleasing(Operation operation) {
@@ -185,7 +192,7 @@ public final class JournalRecorder {
     }
 
     /** Runs the body of an operation's transaction. Undoes a call without space, unless it has released something. */
-    public byte[] transact(Callable<byte[]> body) throws Exception {
+    public byte[] transact(Operation operation, Callable<byte[]> body) throws Exception {
         if (!mustRelease) {
             return body.call();
         }
@@ -197,13 +204,13 @@ public final class JournalRecorder {
         } catch (HostedObject.Declared e) {
             // It has released nothing.
         }
-        throw new OperationRefusedException(JournalStore.FULL);
+        throw noRoomFor(operation);
     }
 
     private void onFailed(Operation operation, ServiceMap map, Exception failure) throws Exception {
         if (mustRelease) {
             subject = null;
-            throw new OperationRefusedException(JournalStore.FULL);
+            throw noRoomFor(operation);
         } else if (operation.isTimer() && diversion.isEmpty() && tables.timers().isRetry(operation)) {
             subject = null; // Its first failure is recorded. Recording each one would fill the journal.
             return;

@@ -38,9 +38,9 @@ public final class Journal {
 
     /**
      * Returns whether a call was refused because its client has used up its share of the journal. The limit
-     * {@code journalMib} raises the share in a running cluster, without the new service version that the refusal suggests.
+     * {@code journalMib} raises the share in a running cluster, although the refusal suggests a new service version at feature level 7.
      */
     public static boolean isFull(InvocationException failure) {
-        return JournalStore.FULL.equals(failure.getMessage());
+        return JournalStore.FULL.equals(failure.getMessage()) || JournalStore.EARLIER_FULL.equals(failure.getMessage());
     }
 }

@@ -27,7 +27,12 @@ import java.util.Optional;
  * </pre>
  */
 public final class JournalStore {
+    /** The refusal of a client without space. It is a replicated result, and clients recognize it by its text. */
     public static final String FULL =
+            "This client's share of the journal has no room for the call, so the call has not run. Wait until old entries expire, or raise the limit journalMib";
+
+    /** {@link #FULL} below level 8, and in the outcomes and receipts from that time. */
+    public static final String EARLIER_FULL =
             "This client's share of the journal has no room for the call, so the call has not run. Wait until old entries expire, or raise bytesPerClient in a new service version";
 
     static final byte PREFIX = 5;
