@@ -3,6 +3,7 @@ package dev.quorate.core.wire;
 import static dev.quorate.core.wire.WireFixture.messages;
 import static dev.quorate.core.wire.WireFixture.seal;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
@@ -114,6 +115,7 @@ class LevelsTest {
                         closedSessions(),
                         receiptsAndTimers(),
                         retriesAndWrites(),
+                        unsupportedKeys(),
                         shortNewViews(),
                         stripes(),
                         signersLines(),
@@ -347,6 +349,15 @@ class LevelsTest {
                 .forEach(entry -> facts.add("entry of a retry: " + entry.key().toHex() + " "
                         + entry.value().toHex()));
         return facts;
+    }
+
+    /** No sample holds this refusal as an outcome, because a service that gives it keeps none. */
+    private static List<String> unsupportedKeys() {
+        Bytes keyed = Bytes.fromHex(
+                "e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + Digest.sha256().toHex());
+        Operation call = Operation.of(new ClientId(1), AT, keyed, new CallRules(8, Limits.defaults()));
+        return List.of("refusal of an unsupported key: "
+                + catchThrowable(() -> new Filling().execute(call)).getMessage());
     }
 
     /** A file names only the limits that differ from the defaults. */

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Clusters that were stored at levels 4 to 7 open whole, and reach the newest level. Never write these samples again.
+ * Clusters that were stored at levels 4 to 8 open whole, and reach the newest level. Never write these samples again.
  *
  * <p>Each sample is the folder of a cluster of {@link Reminders}. Client 1, named acme, had two sessions. In each session it set a timer
  * that a pulse fired; set two timers for a century, in a call with a call key and a receipt; and closed the session. The session
@@ -79,6 +79,8 @@ import picocli.CommandLine;
  * <p>A sample of level 7 runs the same service, but had only the two sessions, whose requests have deadlines. In {@code level-7-pbft},
  * all replicas have external keys, and the log holds a view change whose proposals and PREPAREs share signatures. The clusters of
  * {@code 0aec9265} also stored the parcel "proven" between the sessions, and wrote {@code sample.proof} for it.
+ *
+ * <p>A sample of level 8 also has {@link Invoices}, and the contents that {@link Level8SamplesTest} describes.
  */
 @Tag("long")
 class ClusterSamplesTest {
@@ -109,7 +111,8 @@ class ClusterSamplesTest {
 
     static Stream<String> samples() {
         List<String> level4 = List.of("level-4-pbft", "level-4-minbft", "84570080-pbft", "84570080-minbft");
-        return Stream.of(level4, level5(), level6(), level7()).flatMap(List::stream);
+        return Stream.of(level4, level5(), level6(), level7(), Level8SamplesTest.samples())
+                .flatMap(List::stream);
     }
 
     @ParameterizedTest
@@ -117,7 +120,8 @@ class ClusterSamplesTest {
     void allIsThereAndTheWaitingTimersFire(String sample) throws Exception {
         unpack(sample);
         Epoch stored = new ClusterFolder(directory).config().epoch();
-        int raises = new ClusterFolder(directory).config().versions().awaitsRaise() ? 2 : 1;
+        Versions versions = new ClusterFolder(directory).config().versions();
+        int raises = versions.awaitsRaise() ? 2 : Versions.newestLevel() - versions.level();
         try (TestCluster cluster = open(directory)) {
             Reminders reminders = ObjectClient.of(Reminders.class, cluster.client(0));
             assertThat(reminders.fired()).containsExactly("state soon for 1", "log soon for 1");
@@ -447,6 +451,11 @@ class ClusterSamplesTest {
     }
 
     private String run(Object... args) {
+        return runWith(service, 0, args);
+    }
+
+    /** Returns the output of an operator's command, which must end with that exit code. */
+    static String runWith(Supplier<ObjectService> service, int exitCode, Object... args) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         int ended = OneLineErrors.in(
@@ -454,18 +463,28 @@ class ClusterSamplesTest {
                 .setOut(out)
                 .setErr(out)
                 .execute(Stream.of(args).map(String::valueOf).toArray(String[]::new));
-        assertThat(ended).as("%s", text).isZero();
+        assertThat(ended).as("%s", text).isEqualTo(exitCode);
         return text.toString();
     }
 
     private void unpack(String sample) throws IOException {
-        if (level6().contains(sample) || level7().contains(sample)) {
+        if (Level8SamplesTest.samples().contains(sample)) {
+            service = Invoices::service;
+        } else if (level6().contains(sample) || level7().contains(sample)) {
             service = Claims::service;
         } else {
             service = level5().contains(sample) ? Parcels::service : Reminders::service;
         }
+        List<String> withExternalKeys = unzip(sample, directory);
+        if (!withExternalKeys.isEmpty()) {
+            startAgentFor(withExternalKeys);
+        }
+    }
+
+    /** Returns the members that have external keys. */
+    static List<String> unzip(String sample, Path directory) throws IOException {
         List<String> withExternalKeys = new ArrayList<>();
-        try (InputStream resource = getClass().getResourceAsStream("/clusters/" + sample + ".zip");
+        try (InputStream resource = ClusterSamplesTest.class.getResourceAsStream("/clusters/" + sample + ".zip");
                 ZipInputStream in = new ZipInputStream(resource)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 Path file = directory.resolve(entry.getName());
@@ -477,9 +496,7 @@ class ClusterSamplesTest {
                 }
             }
         }
-        if (!withExternalKeys.isEmpty()) {
-            startAgentFor(withExternalKeys);
-        }
+        return withExternalKeys;
     }
 
     private void startAgentFor(List<String> members) throws IOException {
