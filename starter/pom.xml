@@ -109,6 +109,14 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
       </plugin>
+      <!-- Otherwise a second build shades the shaded jar again, and keeps its old libraries. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.5.1</version>
+        <configuration>
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
       <!-- One jar with all libraries: target/seats.jar -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
@@ -122,7 +130,7 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>com.example.seats.Server</mainClass>
-                  <!-- RocksDB is native code, for which newer versions of Java want a permission. -->
+                  <!-- RocksDB is native code, for which Java wants a permission. -->
                   <manifestEntries>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
