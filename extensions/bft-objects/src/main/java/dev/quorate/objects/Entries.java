@@ -128,6 +128,8 @@ public final class Entries<K, V> {
     /**
      * A page of entries, in key order.
      *
+     * @param <K> the type of the keys
+     * @param <V> the type of the values
      * @param next the cursor for the next page; empty after the last one
      */
     public record Page<K, V>(List<Map.Entry<K, V>> entries, Optional<Bytes> next) {}

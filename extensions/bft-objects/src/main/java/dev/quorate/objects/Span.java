@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * A range of the keys of a stored collection.
  *
+ * @param <K> the type of the keys
  * @param from the lower bound; empty for none
  * @param to the upper bound; empty for none
  */

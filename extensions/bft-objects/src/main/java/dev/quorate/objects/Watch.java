@@ -20,6 +20,8 @@ public final class Watch<K, V> {
     /**
      * A key was set or removed.
      *
+     * @param <K> the type of the keys
+     * @param <V> the type of the values
      * @param value empty if the key was removed
      */
     public record Change<K, V>(K key, Optional<V> value) {}
@@ -27,6 +29,8 @@ public final class Watch<K, V> {
     /**
      * The changes since the last call.
      *
+     * @param <K> the type of the keys
+     * @param <V> the type of the values
      * @param hasGap whether changes may be missing, because the replicas no longer remember them. If so, read the keys again
      */
     public record Changes<K, V>(List<Change<K, V>> changes, boolean hasGap) {}

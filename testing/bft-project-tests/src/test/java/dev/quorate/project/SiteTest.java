@@ -44,8 +44,7 @@ class SiteTest {
                 .allSatisfy(type -> assertThat(site.resolve("api/" + type.replace('.', '/') + ".html"))
                         .exists());
         assertThat(site).isDirectoryContaining("glob:**/searchindex*.js");
-        // The javadoc of Java 17 omits an anchor in its list of constants.
-        assertThat(brokenLinks(site)).isSubsetOf("api/constant-values.html: #dev.quorate");
+        assertThat(brokenLinks(site)).isEmpty();
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class SharedMap<V> {
     /**
      * A value and its version.
      *
+     * @param <V> the type of the values
      * @param version positive, and higher after each change
      */
     public record Versioned<V>(V value, long version) {}
