@@ -31,7 +31,7 @@ final class MonitoringPages {
                 .paragraph("""
                     The map's metrics stay at 0 for a service without a map, and the USIG's counters under PBFT. The sizes of the store and
                     the disk are `NaN` for a store without files, as is a write budget that the USIG does not have. If your own code starts the
-                    replica, it has to [time the store](../build/instrumenting.md) to get the times of appends and checkpoints.
+                    replica, it has to [time the store](../build/embedding.md#probes-and-metrics) to get the times of appends and checkpoints.
                     """)
                 .table(METRICS, rows(scrape.replica()))
                 .heading("A gateway")
