@@ -36,7 +36,7 @@ public interface Invoices {
         return service(0);
     }
 
-    /** @param surcharge added to each stored amount. It changes the writes of a call, but no result */
+    /** Adds a surcharge to each stored amount, which changes the writes of a call, but no result. */
     static ObjectService service(long surcharge) {
         return Claims.service()
                 .and(Invoices.class, agreed -> new Stored(agreed, surcharge))
