@@ -48,7 +48,7 @@ class DeletedFilesTest {
         DELETE_TABLES("*.sst", Files::delete),
         DELETE_MANIFEST("MANIFEST-*", Files::delete),
         DELETE_CURRENT("CURRENT", Files::delete),
-        DELETE_FILES("*", Files::delete),
+        DELETE_FILES("*", Files::deleteIfExists), // RocksDB deletes its own trash meanwhile.
         DELETE_DIRECTORY("CURRENT", file -> Scratch.deleteTree(file.getParent().getParent()));
 
         private interface Action {
