@@ -68,6 +68,8 @@ public final class Forwarding {
     private long restTicks;
 
     private long silentTicks;
+    /** Those of them in which no grace period excused the primary. */
+    private long blamedTicks;
     /** Since the view was entered, or a very large request was forwarded. */
     private long ticksSinceVeryLarge;
 
@@ -148,6 +150,7 @@ public final class Forwarding {
         burstBytes = 0;
         restTicks = 0;
         silentTicks = 0;
+        blamedTicks = 0;
         ticksSinceVeryLarge = 0;
         boolean isReplaced = wasPrimary && !synchronizer.isPrimary();
         wasPrimary = synchronizer.isPrimary();
@@ -183,6 +186,7 @@ public final class Forwarding {
         }
         long halfTimeout = synchronizer.timeoutTicks() / 2;
         silentTicks = isOrdering ? 0 : silentTicks + 1;
+        blamedTicks = isOrdering ? 0 : blamedTicks + (synchronizer.isInGracePeriod() ? 0 : 1);
         ticksSinceVeryLarge++;
         boolean isExcused = monitor.excusesSilence();
         // A replaced primary hands its small requests over when the next view begins.
@@ -206,12 +210,15 @@ public final class Forwarding {
                 .ifPresent(wait -> show(wait.request()));
     }
 
-    /** The copies of a large request hold up all votes, so they wait for a longer silence. They may also take longer than a tenure. */
+    /**
+     * The copies of a large request hold up all votes, so they wait until the primary has been to blame for a tenure. If enough replicas
+     * held the request, they would have replaced it by then. The copies may also take longer than a tenure.
+     */
     private void show(Verified<Request> request) {
         if (request.frame().length() <= BURST_BYTES) {
             effects.add(new Effect.Broadcast(request));
             return;
-        } else if (silentTicks < synchronizer.tenureTicks() + monitor.ticksForProposal()) {
+        } else if (blamedTicks < synchronizer.tenureTicks() + monitor.ticksForProposal()) {
             return;
         }
         RequestId id = request.message().id();
