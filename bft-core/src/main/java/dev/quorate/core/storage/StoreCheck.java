@@ -93,7 +93,7 @@ public final class StoreCheck {
         contents.add("log: " + log.highest.size() + " segments, " + log.records.size() + " records"
                 + (log.records.isEmpty()
                         ? ""
-                        : ", the last one of " + last(log.records).sequenceNumber())
+                        : ", the last one of " + log.records.getLast().sequenceNumber())
                 + (log.state.floor() == 0 ? "" : ", discarded below s=" + log.state.floor()));
         log.state.cells().forEach((name, value) -> contents.add("cell " + name + ": " + value));
         for (SnapshotFile file : reading.snapshots()) {
@@ -119,10 +119,6 @@ public final class StoreCheck {
     private static boolean hasMap(SnapshotFile file) {
         return file.manifest().length() > Long.BYTES
                 && file.manifest().unsafeBuffer().getLong() == Long.MIN_VALUE;
-    }
-
-    private static LogEntry.Logged last(List<LogEntry.Logged> records) {
-        return records.getLast();
     }
 
     private static void checkChunks(Disk disk, SnapshotFile file, List<Finding> findings) throws IOException {

@@ -47,7 +47,7 @@ final class Claim {
     /** Releases the ticket after its latest call, which may be repeated until it ends. Does not wait. */
     void giveUp() {
         var _ = latestCall.whenComplete((result, failure) -> {
-            var unusedToo = caller.releases().send(release);
+            var _ = caller.releases().send(release);
             unregister.run();
         });
     }

@@ -1,5 +1,6 @@
 package dev.quorate.usig.isolated;
 
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.crypto.Scratch;
 import java.io.Closeable;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class UsigServer implements Closeable {
         synchronized (this) {
             if (client == null && !closed) {
                 client = accepted;
-                Thread.ofPlatform().name("usig-client").daemon().start(() -> serve(accepted));
+                Schedulers.runAside("usig-client", () -> serve(accepted));
                 return;
             }
         }

@@ -2,6 +2,7 @@ package dev.quorate.usig.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.crypto.Schedulers;
 import dev.quorate.usig.UsigContext;
 import java.io.BufferedReader;
 import java.io.File;
@@ -52,7 +53,7 @@ final class OtherProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         commands = new PrintStream(process.getOutputStream(), true, UTF_8);
-        Thread.ofPlatform().name("other-process").daemon().start(this::read);
+        Schedulers.runAside("other-process", this::read);
     }
 
     private static Map<String, String> properties() {
