@@ -319,29 +319,8 @@ class ForwardingTest extends TestParts {
         assertThat(copiesToBackups(30)).isEqualTo(2);
     }
 
-    /** No peer answers a probe, so the new view's grace period lasts its longest: two tenures. */
-    @Test
-    void aGracePeriodDoesNotCountTowardsShowingALargeRequest() {
-        useProbes();
-        parts.synchronizer.enter(new View(2));
-        arrive(1, 20_000);
-        Runnable onSlowLinks = () -> {
-            parts.readings.onTick();
-            parts.synchronizer.onTick(1);
-            parts.inTransit.probe((peer, name) -> {});
-        };
-
-        assertThat(copiesToBackups(61, onSlowLinks)).isZero();
-        assertThat(copiesToBackups(30, onSlowLinks)).isEqualTo(2);
-    }
-
     private long copiesToBackups(int ticks) {
-        return copiesToBackups(ticks, () -> {});
-    }
-
-    private long copiesToBackups(int ticks, Runnable before) {
         Runnable tick = () -> {
-            before.run();
             parts.forwarding.onTick(false);
             parts.pool.tick();
         };

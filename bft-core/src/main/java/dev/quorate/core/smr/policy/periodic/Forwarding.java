@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * all. Everything else goes in bursts of {@value #BURST_BYTES} bytes, or one request. After a burst has
  * {@linkplain InTransit arrived}, a backup rests for as long as the bursts of all others would take.
  * Half a view timeout of silence ends the rest: the primary must not seem silent for lack of a request. While nothing is ordered,
- * one goes to all replicas every three timeouts.
+ * one goes to all replicas every three timeouts, though a large one may {@linkplain #show wait longer}.
  *
  * <p>A very large request holds up the votes for seconds. It goes out only to a silent primary that has announced no
  * proposal, or once in {@value #TIMEOUTS_TO_FLUSH} timeouts, in case its client is gone.
@@ -68,8 +68,8 @@ public final class Forwarding {
     private long restTicks;
 
     private long silentTicks;
-    /** Those of them in which no grace period excused the primary. */
-    private long blamedTicks;
+    /** Those of them that follow the last grace period. */
+    private long ticksSinceGrace;
     /** Since the view was entered, or a very large request was forwarded. */
     private long ticksSinceVeryLarge;
 
@@ -150,7 +150,7 @@ public final class Forwarding {
         burstBytes = 0;
         restTicks = 0;
         silentTicks = 0;
-        blamedTicks = 0;
+        ticksSinceGrace = 0;
         ticksSinceVeryLarge = 0;
         boolean isReplaced = wasPrimary && !synchronizer.isPrimary();
         wasPrimary = synchronizer.isPrimary();
@@ -186,7 +186,7 @@ public final class Forwarding {
         }
         long halfTimeout = synchronizer.timeoutTicks() / 2;
         silentTicks = isOrdering ? 0 : silentTicks + 1;
-        blamedTicks = isOrdering ? 0 : blamedTicks + (synchronizer.isInGracePeriod() ? 0 : 1);
+        ticksSinceGrace = isOrdering || synchronizer.isInGracePeriod() ? 0 : ticksSinceGrace + 1;
         ticksSinceVeryLarge++;
         boolean isExcused = monitor.excusesSilence();
         // A replaced primary hands its small requests over when the next view begins.
@@ -211,14 +211,14 @@ public final class Forwarding {
     }
 
     /**
-     * The copies of a large request hold up all votes, so they wait until the primary has been to blame for a tenure. If enough replicas
+     * The copies of a large request hold up all votes, so they wait for a tenure of silence after any grace period. If enough replicas
      * held the request, they would have replaced it by then. The copies may also take longer than a tenure.
      */
     private void show(Verified<Request> request) {
         if (request.frame().length() <= BURST_BYTES) {
             effects.add(new Effect.Broadcast(request));
             return;
-        } else if (blamedTicks < synchronizer.tenureTicks() + monitor.ticksForProposal()) {
+        } else if (ticksSinceGrace < synchronizer.tenureTicks() + monitor.ticksForProposal()) {
             return;
         }
         RequestId id = request.message().id();
