@@ -52,7 +52,8 @@ public final class ReplicaProcess {
     /** Java options for replicas that should be fast in the long run, as in the {@code kv} script. */
     public static final List<String> FULL_SPEED = fullSpeed(System.getenv());
 
-    private static final List<String> COMMON = optionsIn("java.options");
+    /** Java options that the {@code kv} script gives every command. */
+    public static final List<String> COMMON = optionsIn("java.options");
 
     /** Where Java's own warnings go in this process. */
     private static final List<String> LOGGING = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
