@@ -69,6 +69,7 @@ public final class SessionRun {
     private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
     private boolean gathers;
     private boolean closed;
+    private boolean isAbandoned;
 
     /** Is told how invocations end. */
     public interface Listener {
@@ -265,8 +266,13 @@ public final class SessionRun {
         return validation;
     }
 
-    /** The client forgets this invocation: nobody will know how it ended. */
-    public void giveUp(long ticket) {
+    /** The client forgets these invocations and the session: nobody will know how they ended. */
+    void abandon(Iterable<Long> outstanding) {
+        outstanding.forEach(this::giveUp);
+        isAbandoned = true;
+    }
+
+    private void giveUp(long ticket) {
         if (!notForService.contains(ticket)) {
             checkers.accept(new Observation.GaveUp(world.now(), client, session, ticket));
         }
@@ -351,6 +357,9 @@ public final class SessionRun {
 
         @Override
         public void deliver(ClientEffect outcome) {
+            if (isAbandoned) {
+                return; // One event may end several invocations, and the listener has left after the first.
+            }
             if (outcome instanceof ClientEffect.Complete complete
                     && complete.result().advisesRaise(config().versions())) {
                 world.situations().reached(Situation.CALL_AWAITS_RAISE);
