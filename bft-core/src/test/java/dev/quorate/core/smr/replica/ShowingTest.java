@@ -36,22 +36,22 @@ class ShowingTest extends TestParts {
     @ParameterizedTest
     @ValueSource(ints = {0, 40})
     void itWaitsForATenureAfterTheGracePeriod(int idleTicks) {
-        isShownIn(idleTicks);
+        pass(idleTicks);
         List.of(0, 2, 3).forEach(peer -> parts.inTransit.onRoundTrip(id(peer), ROUND_TRIP_TICKS));
         arrive();
 
-        assertThat(isShownIn(89)).isFalse();
-        assertThat(isShownIn(1)).isTrue();
+        assertThat(showsRequest(pass(89))).isFalse();
+        assertThat(showsRequest(pass(1))).isTrue();
     }
 
     @Test
     void itIsNotShownDuringASlowViewChange() {
-        isShownIn(40);
+        pass(40);
         arrive();
-        isShownIn(10);
+        pass(10);
         List.of(2, 3).forEach(peer -> parts.synchronizer.onPeerView(id(peer), new View(2)));
 
-        assertThat(isShownIn(25)).isFalse();
+        assertThat(showsRequest(pass(25))).isFalse();
         assertThat(parts.synchronizer.isInGracePeriod()).isTrue();
     }
 
@@ -61,9 +61,12 @@ class ShowingTest extends TestParts {
                 .onRequest(keys.clientSealer(0).seal(request));
     }
 
-    /** Lets so many ticks pass, and returns whether a request went to another backup. */
-    private boolean isShownIn(int ticks) {
-        Step step = step(() -> repeat(ticks, this::tick));
+    private Step pass(int ticks) {
+        return step(() -> repeat(ticks, this::tick));
+    }
+
+    /** Whether a request went to another backup. */
+    private boolean showsRequest(Step step) {
         return step.of(Effect.Send.class).stream()
                 .anyMatch(send -> send.message().message() instanceof Request
                         && !send.to().equals(parts.primary()));

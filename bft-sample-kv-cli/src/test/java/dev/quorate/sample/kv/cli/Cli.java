@@ -92,7 +92,7 @@ final class Cli {
 
     /** The command that runs the {@code kv} on a class path. The caller adds the arguments. */
     static List<String> java(String classPath) {
-        List<String> options = new ArrayList<>(ReplicaProcess.COMMON);
+        List<String> options = new ArrayList<>(ReplicaProcess.SCRIPT_OPTIONS);
         options.addAll(ReplicaProcess.QUICK_START);
         options.add("-Xlog:disable"); // Java's own warnings would be among what the tests read.
         return Programs.java(classPath, Main.class.getName(), options).command();

@@ -68,7 +68,7 @@ public final class Forwarding {
     private long restTicks;
 
     private long silentTicks;
-    /** Those of them that follow the last grace period. */
+    /** The silent ticks since the last grace period. */
     private long ticksSinceGrace;
     /** Since the view was entered, or a very large request was forwarded. */
     private long ticksSinceVeryLarge;
@@ -212,7 +212,7 @@ public final class Forwarding {
 
     /**
      * The copies of a large request hold up all votes, so they wait for a tenure of silence after any grace period. If enough replicas
-     * held the request, they would have replaced it by then. The copies may also take longer than a tenure.
+     * held the request, they would have replaced the primary by then. The copies may also take longer than a tenure.
      */
     private void show(Verified<Request> request) {
         if (request.frame().length() <= BURST_BYTES) {

@@ -53,7 +53,7 @@ public final class ReplicaProcess {
     public static final List<String> FULL_SPEED = fullSpeed(System.getenv());
 
     /** Java options that the {@code kv} script gives every command. */
-    public static final List<String> COMMON = optionsIn("java.options");
+    public static final List<String> SCRIPT_OPTIONS = optionsIn("java.options");
 
     /** Where Java's own warnings go in this process. */
     private static final List<String> LOGGING = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -101,7 +101,7 @@ public final class ReplicaProcess {
             throws IOException {
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(COMMON);
+        command.addAll(SCRIPT_OPTIONS);
         command.addAll(plan.javaOptions());
         command.addAll(LOGGING);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.mainClass()));
