@@ -122,8 +122,7 @@ final class StatusHandler implements Retransmission.Progress {
         Lack before = lack;
         lack = lack();
         nextBefore = streams.all().stream().map(Stream::next).toList();
-        // The starts may still advance until this replica has the state at the stable checkpoint.
-        if (fetching.isDue(!lack.equals(before)) && parts.execution.hasScheduledStable()) {
+        if (mayFetch() && fetching.isDue(!lack.equals(before))) {
             fetch();
         }
     }
@@ -180,10 +179,18 @@ final class StatusHandler implements Retransmission.Progress {
 
     // --- fetching
 
+    /**
+     * A state that is being transferred may move the starts past the missing messages. Being behind is no such reason to wait: a
+     * replica that cannot read the votes falls behind again after each transfer (P1).
+     */
+    private boolean mayFetch() {
+        return !parts.stateTransfer.isRunning();
+    }
+
     private void askClaimants(Stream stream) {
         StreamFetch fetch = fetches.get(stream.of.value());
         List<ReplicaId> claimants = fetch.claimants();
-        if (claimants.isEmpty() || !hasWaitedFor(stream) || !parts.execution.hasScheduledStable()) {
+        if (claimants.isEmpty() || !hasWaitedFor(stream) || !mayFetch()) {
             return;
         }
         // A gap or the primary's own claim shows a loss. Another peer may only have a faster link to the primary.

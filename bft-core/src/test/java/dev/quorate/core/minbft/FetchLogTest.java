@@ -18,6 +18,7 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
+import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
@@ -68,6 +69,37 @@ final class FetchLogTest extends Solo {
         on(prepare(0, 2, batch(2)));
 
         assertThat(asked(ticks(1))).hasSize(1);
+    }
+
+    /** Without the missing votes it commits nothing, so a busy cluster leaves it behind again before each tick. */
+    @Test
+    void aReplicaThatIsBehindAsksForAGap() {
+        start(2, 3);
+        prepare(0, 1, batch(1));
+        on(stableAt(4), prepare(0, 2, batch(2)));
+
+        assertThat(asked(ticks(1))).containsExactly("1:0:1");
+    }
+
+    @Test
+    void aReplicaThatIsBehindAsksForWhatAPeerClaims() {
+        start(2, 3);
+        on(stableAt(4));
+        ticks(1);
+
+        assertThat(asked(on(has(0, 2)))).containsExactly("0:0:1");
+    }
+
+    @Test
+    void aReplicaAsksForNoMessagesDuringAStateTransfer() {
+        start(2, 3);
+        on(stableAt(4));
+        assertThat(ticks(6).notices(Notice.StateTransferStarted.class)).hasSize(1);
+        prepare(0, 1, batch(1));
+        on(prepare(0, 2, batch(2)));
+
+        assertThat(asked(on(has(0, 2)))).isEmpty();
+        assertThat(asked(ticksWithProbes(4, 0, 1))).isEmpty();
     }
 
     @Test
@@ -174,16 +206,6 @@ final class FetchLogTest extends Solo {
         ticks(1);
 
         assertThat(asked(on(has(1, 2)))).isEmpty();
-    }
-
-    @Test
-    void aReplicaThatLacksTheStableStateAsksForNoStream() {
-        start(2, 3);
-        prepare(0, 5, batch(1));
-        on(stableAt(4), prepare(0, 6, batch(2)));
-
-        assertThat(asked(ticks(2))).isEmpty();
-        assertThat(asked(on(has(0, 2)))).isEmpty();
     }
 
     @Test
