@@ -95,7 +95,8 @@ class LevelsTest {
             "5a4bc37573d4f30576f967fc10ad4ec848b6f4f00915d5135038691f9e98733e",
             "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1",
             "ab5fdb1af622832ee7836e5b78e7a7e1240b20f70b65c6facbf48ea6f6540310",
-            "fa44995bf245702f563b8bcd4683b1209c068b0086b64fc1b640169845a5d7c0");
+            "fa44995bf245702f563b8bcd4683b1209c068b0086b64fc1b640169845a5d7c0",
+            "f3a5c37f9d0241ba86a34a10767ae0fbe45e80e319c1ee8e3868254efbe22280");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
