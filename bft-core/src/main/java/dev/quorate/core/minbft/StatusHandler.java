@@ -85,6 +85,9 @@ final class StatusHandler implements Retransmission.Progress {
     /** Each stream's next counter at the last tick. */
     private List<Long> nextBefore = List.of();
 
+    /** The stable checkpoint at the last tick. */
+    private SequenceNumber stableBefore = SequenceNumber.ZERO;
+
     private final BackOff fetching;
     private Lack lack;
     private int turn;
@@ -118,13 +121,16 @@ final class StatusHandler implements Retransmission.Progress {
         reminders.replaceAll((peer, left) -> left - 1);
         reminders.values().removeIf(left -> left == 0);
 
-        streams.all().forEach(this::askClaimants);
-        Lack before = lack;
-        lack = lack();
-        nextBefore = streams.all().stream().map(Stream::next).toList();
-        if (mayFetch() && fetching.isDue(!lack.equals(before))) {
-            fetch();
+        if (mayFetch()) {
+            streams.all().forEach(this::askClaimants);
+            Lack before = lack;
+            lack = lack();
+            if (fetching.isDue(!lack.equals(before))) {
+                fetch();
+            }
         }
+        nextBefore = streams.all().stream().map(Stream::next).toList();
+        stableBefore = parts.window.low();
     }
 
     @Override
@@ -180,11 +186,12 @@ final class StatusHandler implements Retransmission.Progress {
     // --- fetching
 
     /**
-     * A state that is being transferred may move the starts past the missing messages. Being behind is no such reason to wait: a
-     * replica that cannot read the votes falls behind again after each transfer (P1).
+     * A replica that is behind waits, because the starts may still advance, and it would refuse the headers of batches that it
+     * needs. But it only has to reach the checkpoint of the last tick: without the missing votes, it may never keep up with the
+     * newest one (P1).
      */
     private boolean mayFetch() {
-        return !parts.stateTransfer.isRunning();
+        return !stableBefore.isAfter(parts.execution.scheduled());
     }
 
     private void askClaimants(Stream stream) {

@@ -18,11 +18,11 @@ import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
-import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Step;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -69,37 +69,6 @@ final class FetchLogTest extends Solo {
         on(prepare(0, 2, batch(2)));
 
         assertThat(asked(ticks(1))).hasSize(1);
-    }
-
-    /** Without the missing votes it commits nothing, so a busy cluster leaves it behind again before each tick. */
-    @Test
-    void aReplicaThatIsBehindAsksForAGap() {
-        start(2, 3);
-        prepare(0, 1, batch(1));
-        on(stableAt(4), prepare(0, 2, batch(2)));
-
-        assertThat(asked(ticks(1))).containsExactly("1:0:1");
-    }
-
-    @Test
-    void aReplicaThatIsBehindAsksForWhatAPeerClaims() {
-        start(2, 3);
-        on(stableAt(4));
-        ticks(1);
-
-        assertThat(asked(on(has(0, 2)))).containsExactly("0:0:1");
-    }
-
-    @Test
-    void aReplicaAsksForNoMessagesDuringAStateTransfer() {
-        start(2, 3);
-        on(stableAt(4));
-        assertThat(ticks(6).notices(Notice.StateTransferStarted.class)).hasSize(1);
-        prepare(0, 1, batch(1));
-        on(prepare(0, 2, batch(2)));
-
-        assertThat(asked(on(has(0, 2)))).isEmpty();
-        assertThat(asked(ticksWithProbes(4, 0, 1))).isEmpty();
     }
 
     @Test
@@ -206,6 +175,45 @@ final class FetchLogTest extends Solo {
         ticks(1);
 
         assertThat(asked(on(has(1, 2)))).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatStaysBehindAsksForNoStream() {
+        start(2, 3);
+        on(stableAt(4));
+        ticks(1);
+        prepare(0, 5, batch(1));
+        on(prepare(0, 6, batch(2)));
+
+        assertThat(asked(ticks(2))).isEmpty();
+        assertThat(asked(on(has(0, 2)))).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatIsBehindAtEveryTickAsksForAGapOnceItHasCaughtUpInBetween() {
+        fallBehindAgainAfterCatchingUp();
+        prepare(0, 5, batch(5));
+        on(prepare(0, 6, batch(6)));
+
+        assertThat(asked(ticks(1))).hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatIsBehindAtEveryStatusAsksForAClaimOnceItHasCaughtUpInBetween() {
+        fallBehindAgainAfterCatchingUp();
+
+        assertThat(asked(on(has(0, 2)))).containsExactly("0:0:1");
+    }
+
+    /** That is what happens in a busy cluster to a replica that cannot read its peers' votes. */
+    private void fallBehindAgainAfterCatchingUp() {
+        start(2, 3);
+        on(stableAt(4));
+        ticks(1);
+        Batch empty = Batches.nullBatch();
+        List<Digest> missed = digests(empty, empty, empty, empty);
+        on(seal(new Committed(id(0), seq(1), missed)), seal(new Committed(id(1), seq(1), missed)));
+        on(stableAt(8));
     }
 
     @Test
