@@ -85,8 +85,8 @@ final class StatusHandler implements Retransmission.Progress {
     /** Each stream's next counter at the last tick. */
     private List<Long> nextBefore = List.of();
 
-    /** The stable checkpoint at the last tick. */
-    private SequenceNumber stableBefore = SequenceNumber.ZERO;
+    /** The checkpoint that was stable at the last tick at which this replica could fetch. */
+    private SequenceNumber mustReach = SequenceNumber.ZERO;
 
     private final BackOff fetching;
     private Lack lack;
@@ -128,9 +128,9 @@ final class StatusHandler implements Retransmission.Progress {
             if (fetching.isDue(!lack.equals(before))) {
                 fetch();
             }
+            mustReach = parts.window.low();
         }
         nextBefore = streams.all().stream().map(Stream::next).toList();
-        stableBefore = parts.window.low();
     }
 
     @Override
@@ -186,12 +186,11 @@ final class StatusHandler implements Retransmission.Progress {
     // --- fetching
 
     /**
-     * A replica that is behind waits, because the starts may still advance, and it would refuse the headers of batches that it
-     * needs. But it only has to reach the checkpoint of the last tick: without the missing votes, it may never keep up with the
-     * newest one (P1).
+     * A replica that is behind does not keep asking: the starts may still advance, and it would refuse the headers of batches that
+     * it needs. But it does not wait for the newest checkpoint, which it may never reach without the missing votes (P1).
      */
     private boolean mayFetch() {
-        return !stableBefore.isAfter(parts.execution.scheduled());
+        return !mustReach.isAfter(parts.execution.scheduled());
     }
 
     private void askClaimants(Stream stream) {

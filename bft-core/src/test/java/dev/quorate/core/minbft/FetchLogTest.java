@@ -190,30 +190,32 @@ final class FetchLogTest extends Solo {
     }
 
     @Test
-    void aReplicaThatIsBehindAtEveryTickAsksForAGapOnceItHasCaughtUpInBetween() {
-        fallBehindAgainAfterCatchingUp();
+    void aReplicaThatCatchesUpWithAnOlderCheckpointAsksOnceForAGap() {
+        catchUpTooLate();
         prepare(0, 5, batch(5));
         on(prepare(0, 6, batch(6)));
 
         assertThat(asked(ticks(1))).hasSize(1);
+        assertThat(asked(ticksWithProbes(3, 0, 1))).isEmpty();
     }
 
     @Test
-    void aReplicaThatIsBehindAtEveryStatusAsksForAClaimOnceItHasCaughtUpInBetween() {
-        fallBehindAgainAfterCatchingUp();
+    void aReplicaThatCatchesUpWithAnOlderCheckpointAsksForAClaim() {
+        catchUpTooLate();
 
         assertThat(asked(on(has(0, 2)))).containsExactly("0:0:1");
     }
 
-    /** That is what happens in a busy cluster to a replica that cannot read its peers' votes. */
-    private void fallBehindAgainAfterCatchingUp() {
+    /** The replica is never up to date, as in a busy cluster whose votes it cannot read. */
+    private void catchUpTooLate() {
         start(2, 3);
         on(stableAt(4));
+        ticks(1);
+        on(stableAt(8));
         ticks(1);
         Batch empty = Batches.nullBatch();
         List<Digest> missed = digests(empty, empty, empty, empty);
         on(seal(new Committed(id(0), seq(1), missed)), seal(new Committed(id(1), seq(1), missed)));
-        on(stableAt(8));
     }
 
     @Test
