@@ -165,7 +165,7 @@ final class StatusHandler implements Retransmission.Progress {
         for (Stream stream : streams.all()) {
             long theirs = status.handled().get(stream.of.value());
             fetches.get(stream.of.value()).onClaim(peer, theirs);
-            if (theirs > stream.last()) {
+            if (theirs > stream.last() && mayFetch()) {
                 askClaimants(stream);
             } else if (theirs < stream.last() && hasWaitedFor(stream) && isBehind(status)) {
                 // The stream's sender may be gone, and the peer fetches only what a STATUS shows it.
@@ -186,8 +186,8 @@ final class StatusHandler implements Retransmission.Progress {
     // --- fetching
 
     /**
-     * A replica that is behind does not keep asking: the starts may still advance, and it would refuse the headers of batches that
-     * it needs. But it does not wait for the newest checkpoint, which it may never reach without the missing votes (P1).
+     * A lagging replica fetches once each time it reaches {@link #mustReach}. If it fetched all the time, it would refuse the headers of batches
+     * that it needs, because its starts may still advance. If it waited for the newest checkpoint, it might never get the missing votes (P1).
      */
     private boolean mayFetch() {
         return !mustReach.isAfter(parts.execution.scheduled());
@@ -196,7 +196,7 @@ final class StatusHandler implements Retransmission.Progress {
     private void askClaimants(Stream stream) {
         StreamFetch fetch = fetches.get(stream.of.value());
         List<ReplicaId> claimants = fetch.claimants();
-        if (claimants.isEmpty() || !hasWaitedFor(stream) || !mayFetch()) {
+        if (claimants.isEmpty() || !hasWaitedFor(stream)) {
             return;
         }
         // A gap or the primary's own claim shows a loss. Another peer may only have a faster link to the primary.

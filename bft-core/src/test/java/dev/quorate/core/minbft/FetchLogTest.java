@@ -93,10 +93,10 @@ final class FetchLogTest extends Solo {
         assertThat(on(prepare(0, 1, batch(1))).of(Effect.Execute.class)).hasSize(1);
     }
 
-    /** Both peers say that this batch is committed at position 1. */
-    private Step peersReport(Batch batch) {
-        return on(
-                seal(new Committed(id(0), seq(1), digests(batch))), seal(new Committed(id(1), seq(1), digests(batch))));
+    /** Both peers say that these batches are committed, from position 1 on. */
+    private Step peersReport(Batch... batches) {
+        List<Digest> committed = digests(batches);
+        return on(seal(new Committed(id(0), seq(1), committed)), seal(new Committed(id(1), seq(1), committed)));
     }
 
     @Test
@@ -214,8 +214,7 @@ final class FetchLogTest extends Solo {
         on(stableAt(8));
         ticks(1);
         Batch empty = Batches.nullBatch();
-        List<Digest> missed = digests(empty, empty, empty, empty);
-        on(seal(new Committed(id(0), seq(1), missed)), seal(new Committed(id(1), seq(1), missed)));
+        peersReport(empty, empty, empty, empty);
     }
 
     @Test
