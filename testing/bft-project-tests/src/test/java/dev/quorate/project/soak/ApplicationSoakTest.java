@@ -66,8 +66,12 @@ class ApplicationSoakTest {
                 "core.service.QuotaSampler",
                 "void onCall\\(Operation call\\) \\{",
                 "private final List<Object> leaked = new ArrayList<>(); $0 leaked.add(new byte[100_000]);"
-                        + " try { leaked.add(java.nio.channels.Pipe.open()); } catch (java.io.IOException e) {}",
+                        + " try (var file = new java.io.RandomAccessFile(System.getProperty(\"" + Footprints.HOME
+                        + "\") + \"/leak\", \"rw\")) {"
+                        + " file.setLength((long) leaked.size() << 20);"
+                        + " leaked.add(java.nio.channels.Pipe.open()); } catch (java.io.IOException e) {}",
                 "replica-0 leaks heap",
+                "replica-0 leaks disk",
                 "replica-0 leaks descriptors"),
         STALE_CLIENT_FILE(
                 "transport.client.ClientKey",

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -25,6 +26,9 @@ final class Footprints {
 
     private static final String PREFIX = "footprint ";
 
+    /** RocksDB deletes its write-ahead log when the write buffer of this size is full. See {@code docs/operate/disk-space.md}. */
+    private static final long WRITE_BUFFER_BYTES = 128L << 20;
+
     /** @param slack the growth that proves no leak */
     private record Resource(String name, long slack, ToLongFunction<ChangeHistory> use) {}
 
@@ -33,7 +37,7 @@ final class Footprints {
             new Resource("descriptors", 8, history -> new File("/proc/self/fd").list().length),
             new Resource("heap in KiB", 4 << 10, history -> liveHeapBeside(history) >> 10),
             new Resource("direct memory in KiB", 8 << 10, history -> directMemory() >> 10),
-            new Resource("disk in KiB", 32 << 10, history -> disk() >> 10));
+            new Resource("disk in KiB", 32 << 10, history -> diskBesideWriteAheadLog() >> 10));
 
     private Footprints() {}
 
@@ -66,8 +70,26 @@ final class Footprints {
                         .sum();
     }
 
-    private static long disk() {
-        return DiskUse.of(Path.of(System.getProperty(HOME))).orElseThrow().usedBytes();
+    /**
+     * Leaves out RocksDB's current write-ahead log, up to its bound. On a slow machine, the write buffer takes the whole soak to fill.
+     * That would look like a leak, or hide one. Older logs count, but a soak without a flush has none.
+     */
+    private static long diskBesideWriteAheadLog() {
+        Path home = Path.of(System.getProperty(HOME));
+        long used = DiskUse.of(home).orElseThrow().usedBytes();
+        // Read after the total, so that a flush in between makes a peak, not a trough.
+        long current = filesIn(home.toFile())
+                .filter(file -> file.getName().matches("\\d+\\.log"))
+                .max(Comparator.comparing(File::getName))
+                .map(File::length)
+                .orElse(0L);
+        return used - Math.min(current, WRITE_BUFFER_BYTES);
+    }
+
+    /** Unlike {@code Files.walk}, this does not fail if a file is deleted meanwhile. */
+    private static Stream<File> filesIn(File tree) {
+        File[] children = tree.listFiles();
+        return children == null ? Stream.of(tree) : Stream.of(children).flatMap(Footprints::filesIn);
     }
 
     /**
