@@ -65,11 +65,17 @@ class ApplicationSoakTest {
         LEAK(
                 "core.service.QuotaSampler",
                 "void onCall\\(Operation call\\) \\{",
-                "private final List<Object> leaked = new ArrayList<>(); $0 leaked.add(new byte[100_000]);"
-                        + " try (var file = new java.io.RandomAccessFile(System.getProperty(\"" + Footprints.HOME
-                        + "\") + \"/leak\", \"rw\")) {"
-                        + " file.setLength((long) leaked.size() << 20);"
-                        + " leaked.add(java.nio.channels.Pipe.open()); } catch (java.io.IOException e) {}",
+                """
+                private final List<Object> leaked = new ArrayList<>();
+                $0
+                    leaked.add(new byte[100_000]);
+                    try (var file = new java.io.RandomAccessFile(System.getProperty("%s") + "/leak", "rw")) {
+                        file.setLength((long) leaked.size() << 20);
+                    } catch (java.io.IOException e) {}
+                    try {
+                        leaked.add(java.nio.channels.Pipe.open());
+                    } catch (java.io.IOException e) {}
+                """.formatted(Footprints.HOME),
                 "replica-0 leaks heap",
                 "replica-0 leaks disk",
                 "replica-0 leaks descriptors"),

@@ -72,7 +72,7 @@ final class Footprints {
 
     /**
      * Leaves out RocksDB's current write-ahead log, up to its bound. On a slow machine, the write buffer takes the whole soak to fill.
-     * That would look like a leak, or hide one. Older logs count, but a soak without a flush has none.
+     * The log's growth would look like a leak, or hide one. Older logs count, but a soak without a flush has none.
      */
     private static long diskBesideWriteAheadLog() {
         Path home = Path.of(System.getProperty(HOME));
