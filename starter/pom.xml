@@ -16,7 +16,7 @@
     <!-- Java's options for the tests. -->
     <argLine>@java.options</argLine>
     <skipTests>false</skipTests>
-    <quorate.version>2.0.0</quorate.version>
+    <quorate.version>3.0.0-SNAPSHOT</quorate.version>
     <logback.version>1.6.10</logback.version>
   </properties>
 

@@ -7,7 +7,7 @@
   <!-- No parent: projects that import this would get the versions of all libraries that Quorate manages, too. -->
   <groupId>dev.quorate</groupId>
   <artifactId>bft-bom</artifactId>
-  <version>2.0.0</version>
+  <version>3.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Quorate: versions of its modules</name>
