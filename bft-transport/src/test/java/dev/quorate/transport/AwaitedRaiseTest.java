@@ -137,6 +137,6 @@ class AwaitedRaiseTest {
 
         assertThat(lines.list)
                 .map(ILoggingEvent::getFormattedMessage)
-                .anySatisfy(line -> assertThat(line).contains("at level 3", "upgrade level DIR 7"));
+                .anySatisfy(line -> assertThat(line).contains("at level 3", "upgrade level DIR 8"));
     }
 }

@@ -44,12 +44,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster at a level that this release does not serve, until one raise takes it to level 7. */
+/** A cluster at a level that this release does not serve, until one raise takes it to level 8. */
 class AwaitedRaiseTest {
     private static final Limits SMALL =
             Limits.defaults().with(Limit.CHECKPOINT_INTERVAL, 4).with(Limit.WINDOW, 16);
     private static final Bytes ADVICE =
-            bytes("The cluster is at level 3, and serves no calls until its administrators run 'upgrade level DIR 7'");
+            bytes("The cluster is at level 3, and serves no calls until its administrators run 'upgrade level DIR 8'");
 
     private ConfigAndKeys keys;
     private LoopbackCluster cluster;
@@ -57,7 +57,7 @@ class AwaitedRaiseTest {
 
     static Stream<Arguments> clusters() {
         return Stream.of(Protocol.values())
-                .flatMap(protocol -> IntStream.of(1, 2, 4, 6).mapToObj(level -> Arguments.of(protocol, level)));
+                .flatMap(protocol -> IntStream.of(1, 2, 4, 7).mapToObj(level -> Arguments.of(protocol, level)));
     }
 
     private void begin(Protocol protocol, int level) {
@@ -84,7 +84,7 @@ class AwaitedRaiseTest {
     private void assertServedBy(int... replicas) {
         cluster.tick(60);
         for (int replica : replicas) {
-            assertThat(cluster.config(replica).versions().level()).isEqualTo(7);
+            assertThat(cluster.config(replica).versions().level()).isEqualTo(8);
         }
         cluster.request(2, "after", all);
         cluster.tick(60);
@@ -115,7 +115,7 @@ class AwaitedRaiseTest {
 
         raise();
         cluster.tick(60);
-        assertThat(cluster.config(1).versions().level()).isEqualTo(7);
+        assertThat(cluster.config(1).versions().level()).isEqualTo(8);
         cluster.heal(0);
 
         assertServedBy(all);
@@ -191,13 +191,13 @@ class AwaitedRaiseTest {
     }
 
     @Test
-    void oldLogsMayHoldSingleStepsButNoOtherJump() {
+    void oldLogsMayHoldSingleStepsAndJumpsTo7ButNoOtherJump() {
         ClusterConfig third = ConfigAndKeys.pbft(4).atLevel(3).config();
         ClusterConfig raised = ClusterChange.of(third).raiseLevel().next();
         List<Identity> signers =
                 IntStream.range(0, 4).mapToObj(ConfigAndKeys.pbft(4)::replica).toList();
 
-        assertThat(IntStream.rangeClosed(4, 8).filter(level -> {
+        assertThat(IntStream.rangeClosed(4, 9).filter(level -> {
                     ClusterConfig next = raised.toBuilder()
                             .versions(new Versions(level, 0))
                             .recoveries(level < 6 ? third.recoveries() : raised.recoveries())
@@ -208,7 +208,7 @@ class AwaitedRaiseTest {
                         return false;
                     }
                 }))
-                .containsExactly(4, 7);
+                .containsExactly(4, 7, 8);
     }
 
     @Test
@@ -218,9 +218,9 @@ class AwaitedRaiseTest {
                         ClusterFolder.Choices.of(Protocol.PBFT),
                         List.of("localhost:7000"),
                         1,
-                        new Versions(6, 0)))
+                        new Versions(7, 0)))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("a new cluster needs level 7 or later, not 6");
+                .hasMessage("a new cluster needs level 8 or later, not 7");
         assertThat(folder).isEmptyDirectory();
     }
 }

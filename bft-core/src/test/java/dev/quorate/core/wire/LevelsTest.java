@@ -408,7 +408,9 @@ class LevelsTest {
                     .build();
             ClusterConfig seventh = first.withVersions(new Versions(7, 0));
             ClusterConfig eighth = first.withVersions(new Versions(8, 0));
-            for (ClusterConfig config : List.of(first, second, third, fourth, named, fifth, sixth, seventh, eighth)) {
+            ClusterConfig ninth = first.withVersions(new Versions(9, 0));
+            for (ClusterConfig config :
+                    List.of(first, second, third, fourth, named, fifth, sixth, seventh, eighth, ninth)) {
                 String settings = config.toYaml().replaceAll("#.*", "").replaceAll("\\s+\n", "\n");
                 facts.add("configuration of " + protocol + " at level "
                         + config.versions().level() + (config.equals(named) ? " with a name" : "") + ": fingerprint "

@@ -160,7 +160,7 @@ class ClusterSamplesTest {
         Path restored = directory.resolve("restored");
         run("restore", restored, directory.resolve("stores.backup"), "--from", directory);
         assertThat(new ClusterFolder(restored).config().versions().level())
-                .isEqualTo(level7().contains(sample) ? 7 : Versions.newestLevel());
+                .isEqualTo(Level8SamplesTest.samples().contains(sample) ? 8 : Versions.newestLevel());
         try (TestCluster cluster = open(restored)) {
             assertThat(fireAll(cluster)).contains("log soon for 1", "state aa for 1", "log aa for 1");
         }

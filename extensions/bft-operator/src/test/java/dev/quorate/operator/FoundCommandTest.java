@@ -92,21 +92,21 @@ class FoundCommandTest {
     @Test
     void aClusterForTryingThingsOutHasTheNewestLevelAndOneClientThatMayBackUp() throws IOException {
         terminal.expect(0, "init", at("new"), "--clients", "2");
-        terminal.expect(0, "init", at("old"), "--level", "7");
+        terminal.expect(0, "init", at("old"), "--level", "8");
 
         ClusterFolder folder = new ClusterFolder(temporary.resolve("new"));
         assertThat(folder.config().versions()).isEqualTo(Versions.newest());
         assertThat(folder.config().clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, false);
         assertThat(new ClusterFolder(temporary.resolve("old")).config().versions())
-                .isEqualTo(new Versions(7, 0));
+                .isEqualTo(new Versions(8, 0));
     }
 
     @Test
     void noClusterIsCreatedAtALevelThatIsNotServed() {
         makeCards();
 
-        assertThat(terminal.expect(2, "init", at("new"), "--level", "6")).contains("--level", "7");
-        assertThat(found(2, "new", "--level", "6")).contains("--level", "7");
+        assertThat(terminal.expect(2, "init", at("new"), "--level", "7")).contains("--level", "8");
+        assertThat(found(2, "new", "--level", "7")).contains("--level", "8");
         assertThat(temporary.resolve("new")).doesNotExist();
     }
 

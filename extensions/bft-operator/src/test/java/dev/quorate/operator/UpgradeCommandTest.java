@@ -32,23 +32,23 @@ class UpgradeCommandTest {
     @ParameterizedTest
     @CsvSource({"PBFT, 1", "MINBFT, 1", "PBFT, 5", "MINBFT, 5"})
     @Tag("long")
-    void anOldLevelIsRaisedStraightTo7(Protocol protocol, int level) {
+    void anOldLevelIsRaisedStraightTo8(Protocol protocol, int level) {
         try (TestCluster cluster =
                 OldLevels.open(TestCluster.of(Newer::new).protocol(protocol).clients(1), level)) {
             String dir = cluster.folder().path().toString();
             cluster.awaitCaughtUp();
             assertThat(terminal.expect(0, "status", dir))
-                    .contains("calls are refused at level " + level, "upgrade level " + dir + " 7");
-            for (int other : new int[] {level + 1, 8}) {
+                    .contains("calls are refused at level " + level, "upgrade level " + dir + " 8");
+            for (int other : new int[] {level + 1, 9}) {
                 assertThat(terminal.expect(2, "upgrade", "level", dir, "" + other))
-                        .contains("can only be raised to 7");
+                        .contains("can only be raised to 8");
             }
             assertThat(terminal.expect(2, "upgrade", "service", dir, "1")).contains("raise the level first");
 
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "7")).contains("the level is 7 instead of " + level);
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "8")).contains("the level is 8 instead of " + level);
 
             assertThat(cluster.client(0).invoke(new byte[0]).join()).isEmpty();
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "7")).contains("at level 7 already");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "8")).contains("at level 8 already");
             assertThat(terminal.expect(0, "status", dir)).doesNotContain("refused");
         }
     }
@@ -57,14 +57,14 @@ class UpgradeCommandTest {
     @Tag("long")
     void aVersionIsRaisedOnceAllCanRunIt() {
         try (TestCluster cluster = TestCluster.of(Nothing::new)
-                .versions(new Versions(7, 0))
+                .versions(new Versions(8, 0))
                 .clients(1)
                 .open()) {
             String dir = cluster.folder().path().toString();
-            assertThat(terminal.expect(0, "status", dir)).contains("a raise is due", "upgrade level " + dir + " 8");
-            assertThat(terminal.expect(0, "upgrade", "level", dir, "8")).contains("the level is 8 instead of 7");
+            assertThat(terminal.expect(0, "status", dir)).contains("a raise is due", "upgrade level " + dir + " 9");
+            assertThat(terminal.expect(0, "upgrade", "level", dir, "9")).contains("the level is 9 instead of 8");
             assertThat(terminal.expect(0, "status", dir)).doesNotContain("raise");
-            assertThat(terminal.expect(2, "upgrade", "level", dir, "9")).contains("the newest of this release");
+            assertThat(terminal.expect(2, "upgrade", "level", dir, "10")).contains("the newest of this release");
 
             for (int number = 0; number < 3; number++) {
                 // Without a quorum that can run it, not even force helps.
@@ -75,13 +75,13 @@ class UpgradeCommandTest {
                 cluster.awaitCaughtUp();
             }
             assertThat(terminal.expect(1, "upgrade", "service", dir, "1"))
-                    .contains("replica 3 runs up to level 8 and service version 0");
+                    .contains("replica 3 runs up to level 9 and service version 0");
             cluster.stop(3);
             cluster.start(3, new Newer());
             cluster.awaitCaughtUp();
 
             terminal.expect(0, "upgrade", "service", dir, "1");
-            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 8, service version 1");
+            assertThat(terminal.expect(0, "upgrade", dir)).contains("level 9, service version 1");
         }
     }
 }

@@ -136,7 +136,7 @@ class EarlierReleasesTest {
         raiseIfAwaited(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
-            output("upgrade", "level", directory.toString(), "8");
+            output("upgrade", "level", directory.toString(), "9");
             for (int i = 0; i < 20; i++) { // Beyond the next checkpoints.
                 await(kv.put(bytes("new-" + i), bytes("new value " + i)));
             }
@@ -167,7 +167,7 @@ class EarlierReleasesTest {
     @ValueSource(strings = {"e8522c4-minbft", "8af98cb2-minbft-level-2"})
     void aClusterThatCannotBeRaisedIsRestored(String release) throws Exception {
         start(unpack(release));
-        assertThat(Cli.run("upgrade", "level", directory.toString(), "7").err())
+        assertThat(Cli.run("upgrade", "level", directory.toString(), "8").err())
                 .contains("restore the cluster from 'backup --stores'");
         stop();
 
@@ -265,9 +265,9 @@ class EarlierReleasesTest {
     private static void raiseIfAwaited(KvFolder folder) throws IOException {
         if (folder.config().versions().awaitsRaise()) {
             try (KvClient kv = connect(folder)) {
-                assertThatThrownBy(() -> await(kv.size())).hasMessageContaining("run 'upgrade level DIR 7'");
+                assertThatThrownBy(() -> await(kv.size())).hasMessageContaining("run 'upgrade level DIR 8'");
             }
-            output("upgrade", "level", folder.path().toString(), "7");
+            output("upgrade", "level", folder.path().toString(), "8");
         }
     }
 
@@ -404,7 +404,7 @@ class EarlierReleasesTest {
 
             assertThat(folder.config().administrators().keys()).hasSize(1);
             assertThat(folder.config().limits().get(Limit.PIPELINE_DEPTH)).isEqualTo(4);
-            output("upgrade", "level", directory.toString(), "7");
+            output("upgrade", "level", directory.toString(), "8");
             requireAllThatWasWritten(kv);
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients write while a cluster of the previous release gets this one. Build {@code 0aec9265} in another checkout, and give the
+ * Clients write while a cluster of the previous release gets this one. Build {@code 2cb2aa59} in another checkout, and give the
  * absolute path of its {@code bft-sample-kv/target/kv.jar} as {@code -Dkv.test.previous}.
  */
 @Timeout(1200)
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RollingUpgradeTest {
     private static final String PREVIOUS = System.getProperty("kv.test.previous");
     private static final String CURRENT = System.getProperty("java.class.path");
-    private static final int PREVIOUS_LEVEL = 7;
+    private static final int PREVIOUS_LEVEL = 8;
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN = 50;
 

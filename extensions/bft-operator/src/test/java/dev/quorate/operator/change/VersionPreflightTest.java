@@ -39,7 +39,7 @@ class VersionPreflightTest {
                 new ClusterFolder.Choices(Protocol.MINBFT, Limits.defaults(), false, "ed25519", Map.of()),
                 List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"),
                 1,
-                new Versions(7, 0));
+                new Versions(8, 0));
         ClusterConfig inForce = folder.config();
         Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
         inForce.replicas().forEach(replica -> answers.put(replica.id(), ofThePreviousRelease(replica.id())));
@@ -51,7 +51,7 @@ class VersionPreflightTest {
         assertThatThrownBy(() -> VersionPreflight.await(
                         null, pending, change.raiseLevel().next(), false))
                 .isInstanceOf(CliException.class)
-                .hasMessageContainingAll("replica 2 runs up to level 7", "new code first");
+                .hasMessageContainingAll("replica 2 runs up to level 8", "new code first");
     }
 
     private static ReplicaStatus ofThePreviousRelease(ReplicaId id) {
@@ -73,7 +73,7 @@ class VersionPreflightTest {
                 false,
                 Optional.empty(),
                 0,
-                new SupportedVersions(1, 7, 0, 0),
+                new SupportedVersions(7, 8, 0, 0),
                 ReplicaHealth.READY,
                 List.of(),
                 Optional.empty(),

@@ -95,16 +95,16 @@ class YearsOfOperationTest {
         startClients(previous); // They are never upgraded.
 
         replaceCode(1, THIS_RELEASE);
-        assertThat(parties.get(1).run(1, "upgrade level home 8")).contains("runs up to level 7");
+        assertThat(parties.get(1).run(1, "upgrade level home 9")).contains("runs up to level 8");
         replaceCode(1, previous);
         replaceCodeEverywhere(THIS_RELEASE);
-        change("upgrade level home 8");
+        change("upgrade level home 9");
 
         replaceCode(2, IN_CENTS);
         replaceCode(2, THIS_RELEASE);
         replaceCodeEverywhere(IN_CENTS);
         change("upgrade service home 1");
-        assertThat(parties.get(3).run("upgrade home")).contains("level 8, service version 1");
+        assertThat(parties.get(3).run("upgrade home")).contains("level 9, service version 1");
 
         String backedUp = fingerprintIn(parties.get(2).run("backup home monday.backup"));
         parties.get(2).send("monday.backup", office, "monday.backup");
