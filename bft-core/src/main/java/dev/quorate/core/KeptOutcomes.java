@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.map.Totals;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.ByteArrayOutputStream;
@@ -152,14 +153,11 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
         map.put(key(TOTALS), longs(before.entries() + map.size() - entries, before.bytes() + map.bytes() - bytes));
     }
 
-    /** The share of these entries in {@link StateMap#size} and {@link StateMap#bytes}. */
-    record Totals(long entries, long bytes) {}
-
     Totals totals() {
         return map.get(key(TOTALS))
                 .map(Bytes::unsafeBuffer)
                 .map(in -> new Totals(in.getLong(), in.getLong()))
-                .orElse(new Totals(0, 0));
+                .orElse(Totals.NONE);
     }
 
     private Bytes useKey(Bytes id) {

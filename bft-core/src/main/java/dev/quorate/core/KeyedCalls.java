@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.map.Totals;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.service.KeyProbe;
 import dev.quorate.crypto.Bytes;
@@ -30,7 +31,10 @@ import java.util.function.UnaryOperator;
  * refusal.
  *
  * <p>The outcome of a call that returns includes its {@link ReplicatedService#methodOf}, which must then be the same at all
- * replicas. Any other code that inspects an operation's bytes, such as a prediction or a wrapper, must use {@link #withoutKey}.
+ * replicas.
+ *
+ * <p>From feature level 9, neither keys nor outcomes show in an operation's bytes or in the map. A service that also runs at level 8
+ * needs {@link #withoutKey} and {@link #withoutOutcomes}.
  */
 public final class KeyedCalls {
     static final String CONFLICT = "This key was used for another call. Give each call a key of its own";
@@ -100,11 +104,11 @@ public final class KeyedCalls {
         this.prefix = prefix;
         this.hasRights = hasRights;
         service.keepOutcomesWith(this);
+        service.serviceMap().reserved().reserve(prefix, map -> outcomes(map).totals());
         service.serviceMap()
                 .measureQuota(
                         Limit.KEYED_CALL_MIB,
-                        read -> (double)
-                                        outcomes(service.state()).usedBytes(KeptOutcomes.id(read.client(), Bytes.EMPTY))
+                        read -> (double) outcomes().usedBytes(KeptOutcomes.id(read.client(), Bytes.EMPTY))
                                 / usualRoom(read));
         service.serviceMap()
                 .setQuotaRetention(
@@ -114,10 +118,14 @@ public final class KeyedCalls {
     }
 
     /**
-     * Returns a keyed call without its key, or any other operation unchanged. Use it in {@link ReplicatedService#methodOf}, for
-     * example.
+     * Returns an operation whose bytes are those of the call alone. At feature level 8, code that inspects an operation outside
+     * {@link #execute} needs this, such as a wrapper, a prediction or {@link ReplicatedService#methodOf}. From level 9, it returns its
+     * argument.
      */
     public static Operation withoutKey(Operation operation) {
+        if (operation.rules().has(Versions.Feature.HIDDEN_BOOKKEEPING)) {
+            return operation;
+        }
         return KeyedFormat.request(operation)
                 .flatMap(KeyedFormat.Request::call)
                 .map(operation::withBytes)
@@ -126,7 +134,13 @@ public final class KeyedCalls {
 
     /** Executes an operation, unless its key already has an outcome. Operations without a key are passed through. */
     public byte[] execute(Operation operation, Execution execution) throws Exception {
-        return execute(operation, execution, id -> room(operation, id));
+        Execution checked = call -> {
+            if (call.hidesKey()) {
+                requireNoKey(call); // A second key would uncover a call that no wrapper has seen.
+            }
+            return execution.execute(call);
+        };
+        return execute(operation, checked, id -> room(operation, id));
     }
 
     /**
@@ -156,7 +170,7 @@ public final class KeyedCalls {
         }
     }
 
-    /** Returns whether {@link #withoutKey} would remove a key from this operation. */
+    /** Returns whether an operation is a call with an idempotency key. */
     public static boolean hasKey(Operation operation) {
         return KeyedFormat.request(operation).flatMap(KeyedFormat.Request::call).isPresent();
     }
@@ -167,14 +181,14 @@ public final class KeyedCalls {
                 operation,
                 request.isPresent()
                         && (operation.rules().limits().get(Limit.KEYED_CALL_MIB) > 0
-                                || outcomes(service.state()).totals().entries() > 0));
+                                || outcomes().totals().entries() > 0));
         if (request.isEmpty()) {
             return execution.execute(operation);
         }
         Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
         long room = roomOf.applyAsLong(id);
         expire(operation, id, room);
-        Optional<Bytes> kept = outcomes(service.state()).find(id);
+        Optional<Bytes> kept = outcomes().find(id);
         if (request.get().call().isEmpty()) {
             return kept.map(KeyedCalls::outcomeIn).orElse(new byte[0]);
         }
@@ -195,7 +209,7 @@ public final class KeyedCalls {
             return;
         }
         long longestPauseMillis = 1000L * operation.rules().limits().get(Limit.KEYED_CALL_SECONDS) / PAUSES_IN_LIFE;
-        boolean isDue = outcomes(service.state())
+        boolean isDue = outcomes()
                 .clock()
                 .map(clock -> clock.isDue(operation.time(), longestPauseMillis))
                 .orElse(starts);
@@ -236,7 +250,7 @@ public final class KeyedCalls {
     }
 
     private boolean isFull(Bytes id, long room) {
-        return outcomes(service.state()).usedBytes(id) >= room;
+        return outcomes().usedBytes(id) >= room;
     }
 
     private byte[] executeFirst(Operation call, Bytes id, Execution execution) throws Exception {
@@ -260,7 +274,7 @@ public final class KeyedCalls {
         kept.writeBytes(normalDigest(call).toArray());
         if (call.needsReceipt()) {
             kept.write(HAS_ORIGIN);
-            kept.writeBytes(Digest.sha256(call.bytes()).toArray());
+            kept.writeBytes(Digest.sha256(call.asSent()).toArray());
             kept.writeBytes(Origin.of(call).encode());
         }
         kept.writeBytes(outcome);
@@ -290,13 +304,13 @@ public final class KeyedCalls {
     private Bytes normalDigest(Operation call) {
         return Digest.sha256(
                         call.rules().has(Versions.Feature.LASTING_OUTCOMES)
-                                ? normalForm.apply(call.bytes())
-                                : call.bytes())
+                                ? normalForm.apply(call.asSent())
+                                : call.asSent())
                 .toBytes();
     }
 
     private byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
-        Bytes exact = Digest.sha256(call.bytes()).toBytes();
+        Bytes exact = Digest.sha256(call.asSent()).toBytes();
         Bytes known = Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH);
         if (!known.equals(exact) && !known.equals(normalDigest(call))) {
             throw new OperationRefusedException(CONFLICT);
@@ -335,20 +349,24 @@ public final class KeyedCalls {
                 : Optional.empty();
     }
 
+    private KeptOutcomes outcomes() {
+        return outcomes(service.serviceMap().view());
+    }
+
     private KeptOutcomes outcomes(StateMap map) {
         return new KeptOutcomes(map, prefix);
     }
 
     /**
-     * Returns a view of the map whose {@link StateMap#size} and {@link StateMap#bytes} exclude the stored outcomes. Its ranges
-     * still include them.
+     * Returns a view of the map whose {@link StateMap#size} and {@link StateMap#bytes} exclude the stored outcomes at feature
+     * level 8, where its ranges still include them. From level 9, it returns its argument, which shows no outcomes.
      */
     public StateMap withoutOutcomes(StateMap map) {
-        KeptOutcomes.Totals totals = outcomes(map).totals();
+        Totals totals = outcomes(map).totals();
         return totals.entries() == 0 ? map : new Others(map, totals);
     }
 
-    private record Others(StateMap map, KeptOutcomes.Totals outcomes) implements StateMap {
+    private record Others(StateMap map, Totals outcomes) implements StateMap {
         @Override
         public Optional<Bytes> get(Bytes key) {
             return map.get(key);

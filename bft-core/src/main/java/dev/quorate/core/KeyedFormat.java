@@ -48,22 +48,29 @@ final class KeyedFormat {
 
     /** Empty for every other operation. */
     static Optional<Request> request(Bytes operation) {
-        byte[] bytes = operation.unsafeArray();
-        if (bytes.length < HEADER_BYTES || !Bytes.wrap(bytes, 0, MARK.length()).equals(MARK)) {
+        if (operation.length() < HEADER_BYTES || !operation.first(MARK.length()).equals(MARK)) {
             return Optional.empty();
         }
-        Bytes key = Bytes.wrap(bytes, MARK.length() + 1, Digest.LENGTH);
-        Bytes rest = operation.last(bytes.length - HEADER_BYTES);
-        return switch (bytes[MARK.length()]) {
+        Bytes key = operation.first(HEADER_BYTES).last(Digest.LENGTH);
+        Bytes rest = operation.last(operation.length() - HEADER_BYTES);
+        return switch (operation.at(MARK.length())) {
             case CALL -> Optional.of(new Request(key, Optional.of(rest)));
             case QUESTION -> Optional.of(new Request(key, Optional.empty())).filter(question -> rest.isEmpty());
             default -> Optional.empty();
         };
     }
 
+    /** What a service sees of an operation from level 9. That is nothing for a question, and for a call with a second key. */
+    static Bytes visiblePart(Bytes operation) {
+        return request(operation)
+                .map(keyed ->
+                        keyed.call().filter(call -> request(call).isEmpty()).orElse(Bytes.EMPTY))
+                .orElse(operation);
+    }
+
     /** Also empty below the level that has keys. */
     static Optional<Request> request(Operation operation) {
-        return operation.rules().has(Versions.Feature.KEYED_CALLS) ? request(operation.bytes()) : Optional.empty();
+        return operation.rules().has(Versions.Feature.KEYED_CALLS) ? request(operation.asSent()) : Optional.empty();
     }
 
     /** Not in {@link KeyedCalls}: the protocols know {@link ReplicatedService}, and must not reach clients and stores through it. */

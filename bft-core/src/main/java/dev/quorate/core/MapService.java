@@ -12,6 +12,9 @@ import java.util.function.ToDoubleFunction;
  * proves its entries. A subclass therefore implements one method, {@link #execute(Operation, StateMap)}, and has no mutable
  * fields.
  *
+ * <p>From feature level 9, the service does not see the prefixes that it has given to {@link KeyedCalls} and
+ * {@link dev.quorate.core.timer.MapTimers}: they are absent from reads, ranges, sizes and watches, and a write to them is refused.
+ *
  * <p>The rules of {@link ReplicatedService} on determinism and threads apply. Outside a replica, as in a unit test, the map is in
  * memory: call {@link #execute(Operation)}.
  */
@@ -92,7 +95,7 @@ public abstract class MapService implements ReplicatedService {
 
     /** Returns a read-only view of the current state, for the methods of a {@link PredictingService} and for tests. */
     public final StateMap state() {
-        return map.view();
+        return map.visibleView();
     }
 
     /**

@@ -111,8 +111,10 @@ class KeyedCallsTest {
 
         assertThat(service.runs).isEqualTo(2);
         assertThat(outcome("b").orElseThrow().kind()).isEqualTo(CallKey.Outcome.Kind.FAILED);
-        assertThat(service.keyed.withoutOutcomes(service.state()).size()).isZero();
-        assertThat(service.keyed.withoutOutcomes(service.state()).bytes()).isZero();
+        assertThat(service.keyed.withoutOutcomes(service.serviceMap().view()).size())
+                .isZero();
+        assertThat(service.keyed.withoutOutcomes(service.serviceMap().view()).bytes())
+                .isZero();
     }
 
     @Test
@@ -154,7 +156,7 @@ class KeyedCallsTest {
             outcome("any");
         }
 
-        assertThat(service.state().size())
+        assertThat(service.serviceMap().view().size())
                 .as("the count, the totals and, from level 4 on, the clock")
                 .isEqualTo(level == 3 ? 2 : 3);
     }
@@ -164,7 +166,7 @@ class KeyedCallsTest {
         rules = LEVEL_1;
 
         assertThatThrownBy(() -> call(0, "a", "1")).isInstanceOf(NumberFormatException.class);
-        assertThat(service.state().size()).isZero();
+        assertThat(service.serviceMap().view().size()).isZero();
     }
 
     @Test
@@ -175,7 +177,7 @@ class KeyedCallsTest {
         assertThat(Bytes.wrap(KeyedFormat.call(Digest.sha256(new byte[] {'a'}), new byte[] {'1'}))
                         .toHex())
                 .isEqualTo("e7a41c90d35b6f28b1c4097e5ad2f38601" + KEY + "31");
-        assertThat(service.state().range(Bytes.fromHex("ff"), Optional.empty()))
+        assertThat(service.serviceMap().view().range(Bytes.fromHex("ff"), Optional.empty()))
                 .map(entry -> entry.key().toHex() + " " + entry.value().toHex())
                 .containsExactly(
                         "ff00 000000000000000400000000000000ab",
@@ -196,7 +198,7 @@ class KeyedCallsTest {
         String time = "0000019b76daa800";
         String digest = "6b86b273ff34fce19d6b804eff5a3f5747ada4eaa22f1d49c01e52ddb7875b4b";
         String origin = "0000000000000005" + "00000002" + time + "00000000" + "00";
-        assertThat(service.state().range(Bytes.fromHex("ff"), Optional.empty()))
+        assertThat(service.serviceMap().view().range(Bytes.fromHex("ff"), Optional.empty()))
                 .map(entry -> entry.key().toHex() + " " + entry.value().toHex())
                 .contains(
                         "ff0200000007" + KEY + "00000000 " + digest + "ff" + digest + origin + time + "000001",
@@ -336,7 +338,11 @@ class KeyedCallsTest {
         now = now.plus(Duration.ofHours(60));
 
         assertThat(call(0, "a", "1")).containsExactly(1);
-        assertThat(service.state().get(Bytes.fromHex("ff04")).orElseThrow().toHex())
+        assertThat(service.serviceMap()
+                        .view()
+                        .get(Bytes.fromHex("ff04"))
+                        .orElseThrow()
+                        .toHex())
                 .isEqualTo(
                         "%016x%016x", now.toEpochMilli(), Duration.ofHours(59).toMillis());
         for (int hour = 1; hour < 24; hour++) {
@@ -346,7 +352,8 @@ class KeyedCallsTest {
         assertThat(outcome("a")).isPresent();
         now = now.plusMillis(1);
         assertThat(outcome("a")).isEmpty();
-        assertThat(service.keyed.withoutOutcomes(service.state()).size()).isOne();
+        assertThat(service.keyed.withoutOutcomes(service.serviceMap().view()).size())
+                .isOne();
     }
 
     @ParameterizedTest
@@ -363,7 +370,7 @@ class KeyedCallsTest {
         }
 
         call(0, "c", "1");
-        assertThat(service.state().size() > 100).isEqualTo(keepsTheRest);
+        assertThat(service.serviceMap().view().size() > 100).isEqualTo(keepsTheRest);
     }
 
     @Test
@@ -380,6 +387,6 @@ class KeyedCallsTest {
         rules = new CallRules(Versions.newestLevel(), rules.limits().with(Limit.KEYED_CALL_MIB, 0));
 
         assertThatThrownBy(() -> call(0, "a", "1")).hasMessage(KeyedCalls.OVER_QUOTA);
-        assertThat(service.state().size()).isZero();
+        assertThat(service.serviceMap().view().size()).isZero();
     }
 }

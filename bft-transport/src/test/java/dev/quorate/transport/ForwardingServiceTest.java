@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -39,8 +38,13 @@ class ForwardingServiceTest {
             return super.read(checked(operation));
         }
 
+        @Override
+        public boolean mayWatch(ClientId client, KeyRange range) {
+            return true;
+        }
+
         private static Operation checked(Operation operation) throws OperationRefusedException {
-            if (KeyedCalls.withoutKey(operation).bytes().length() > 100) {
+            if (operation.bytes().length() > 100) {
                 throw new OperationRefusedException("the call is too long");
             }
             return operation;

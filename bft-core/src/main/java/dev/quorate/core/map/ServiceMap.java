@@ -21,6 +21,8 @@ import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -84,6 +86,7 @@ public final class ServiceMap {
     private final WatchPermissions permissions = new WatchPermissions(this::requireMayWatch, history);
     private final BudgetWarnings warnings = new BudgetWarnings();
     private final QuotaGauges quotas = new QuotaGauges();
+    private final ReservedKeys reserved = new ReservedKeys();
     private final FieldFreezer freezer;
     private final FieldRestorer restorer;
     private final BooleanSupplier isInUse;
@@ -126,19 +129,20 @@ public final class ServiceMap {
     /** Runs an operation, and keeps its writes only if it returns a result that its client can get. */
     public byte[] transact(Operation operation, Body body) throws Exception {
         CallRules rules = operation.rules();
+        reserved.onOperation(rules);
         Budget budget = new Budget(rules.limits(), isUnwrapped || !rules.has(Versions.Feature.WRAPPED_MAP_BUDGET));
         Consumer<Tree> afterWrite = budget.boundsNodes() ? next -> {} : this::spillWithin;
         try (Pins.Pin pin = store.pin()) {
             Transaction transaction = Transaction.writing(tree, operation.sequenceNumber(), budget, afterWrite, pin);
             byte[] result = commit(transaction, pin, () -> {
                 byte[] returned = Objects.requireNonNull(
-                        contain(rules, budget, () -> body.run(transaction)), "the service returned null");
+                        contain(rules, budget, () -> body.run(visible(transaction))), "the service returned null");
                 if (!transaction.changes().isEmpty()) {
                     requireFit(returned, rules);
                 }
                 return returned;
             });
-            history.add(operation.sequenceNumber(), transaction.changes());
+            showToWatches(operation.sequenceNumber(), transaction.changes());
             lastWrites = transaction.changes();
             writes = writes.with(lastWrites, isBookkeeping);
             return result;
@@ -147,6 +151,25 @@ public final class ServiceMap {
         } finally {
             warnings.onEnded(operation, budget);
         }
+    }
+
+    private StateMap visible(Transaction whole) {
+        return new VisibleMap(whole, reserved);
+    }
+
+    /** A watch sees only what the service sees. */
+    private void showToWatches(SequenceNumber at, List<Change> changes) {
+        List<Change> shown = new ArrayList<>(changes.size());
+        BitSet hiddenFirstBytes = new BitSet(0);
+        for (Change change : changes) {
+            if (reserved.prefixHiding(change.key()).isEmpty()) {
+                shown.add(change);
+            } else {
+                hiddenFirstBytes.set(WatchPermissions.firstByte(change.key()));
+            }
+        }
+        history.add(at, shown);
+        permissions.onUnwatchedWrites(at, hiddenFirstBytes);
     }
 
     /** Writes entries of the library's own, beside an operation. No limit can fail that, and no watch sees it. */
@@ -164,6 +187,7 @@ public final class ServiceMap {
     /** Keeps the writes of a transaction, unless its body throws. */
     private <T> T commit(Transaction transaction, Pins.Pin beginning, Callable<T> body) throws Exception {
         Tree before = tree;
+        transaction.tally(reserved::isTallied);
         try {
             T result = body.call();
             tree = transaction.end();
@@ -189,6 +213,7 @@ public final class ServiceMap {
 
     /** Runs a fast read, with the budget of an operation. */
     public ReadResult read(Operation operation, Callable<ReadResult> body) throws Exception {
+        reserved.onOperation(operation.rules());
         try {
             return contain(operation.rules(), new Budget(operation.rules().limits()), body);
         } catch (Transaction.LimitException e) {
@@ -252,7 +277,7 @@ public final class ServiceMap {
             Transaction transaction = Transaction.migrating(tree, position, this::onMigrated, pin);
             migrating = pin;
             commit(transaction, pin, () -> {
-                migration.run(transaction);
+                migration.run(visible(transaction));
                 return null;
             });
         } finally {
@@ -291,8 +316,21 @@ public final class ServiceMap {
         return position;
     }
 
-    /** The map as it is now, read-only. Within a call, it counts against that call's budget. */
+    /** The whole map as it is now, read-only. Within a call, it counts against that call's budget. */
     public StateMap view() {
+        return reading();
+    }
+
+    /** The {@link #view} as the service sees it. */
+    public StateMap visibleView() {
+        return visible(reading());
+    }
+
+    public ReservedKeys reserved() {
+        return reserved;
+    }
+
+    private Transaction reading() {
         Budget budget = running;
         Optional.ofNullable(migrating).ifPresent(pin -> pin.lend(tree));
         return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited())
@@ -341,7 +379,8 @@ public final class ServiceMap {
             throws OperationRefusedException {
         ruleInputs = inputs;
         try {
-            if (!watchPolicy.mayWatch(client, range, view())) {
+            requireWrappersAllow(client, range);
+            if (!watchPolicy.mayWatch(client, range, visibleView())) {
                 throw new OperationRefusedException(
                         "the service does not allow this client to watch these keys: see MapService.mayWatch");
             }
@@ -354,6 +393,11 @@ public final class ServiceMap {
         } finally {
             ruleInputs = null;
         }
+    }
+
+    /** Refuses a client that a wrapper around the service does not let watch, page or prove these keys. */
+    public void requireWrappersAllow(ClientId client, KeyRange range) throws OperationRefusedException {
+        ServiceScope.requireWrappersAllow(this, client, range);
     }
 
     /** The latest changes. */
@@ -440,6 +484,7 @@ public final class ServiceMap {
         permissions.forgetAll();
         onReplaced.run();
         tree = store.install(at, root);
+        reserved.onReplaced();
         handedOverBytes = 0;
         try {
             restorer.restore(fields);
@@ -498,6 +543,7 @@ public final class ServiceMap {
         onReplaced.run();
         restorer.restore(in);
         tree = Tree.empty(store::load);
+        reserved.onReplaced();
         handedOverBytes = 0;
         if (!isInUse.getAsBoolean()) {
             return;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The map as one call of a service sees it. Writes make new trees, so dropping the transaction undoes them. */
 final class Transaction implements StateMap {
@@ -51,6 +52,8 @@ final class Transaction implements StateMap {
     /** Null unless a watch rule reads. */
     private WatchPermissions.Inputs inputs;
 
+    private Predicate<Bytes> isTallied = key -> false;
+
     private Transaction(
             Tree tree,
             SequenceNumber at,
@@ -82,6 +85,16 @@ final class Transaction implements StateMap {
     Transaction noting(WatchPermissions.Inputs noted) {
         inputs = noted;
         return this;
+    }
+
+    /** From now on, adds the writes of these keys to the {@linkplain Tree#tally tally}. */
+    void tally(Predicate<Bytes> keys) {
+        isTallied = keys;
+    }
+
+    /** The tree with the writes so far. */
+    Tree tree() {
+        return tree;
     }
 
     private void note(Bytes first, Bytes last) {
@@ -123,7 +136,7 @@ final class Transaction implements StateMap {
         require(key.length(), MAX_KEY_BYTES, "bytes in a key");
         require(value.length(), MAX_VALUE_BYTES, "bytes in a value");
         count(key.length() + value.length());
-        tree = tree.write(key, Optional.of(value), at, budget);
+        write(key, Optional.of(value));
         onWritten(key, Optional.of(value));
     }
 
@@ -131,12 +144,17 @@ final class Transaction implements StateMap {
     public boolean delete(Bytes key) {
         count(key.length());
         long before = tree.size();
-        tree = tree.write(key, Optional.empty(), at, budget);
+        write(key, Optional.empty());
         if (tree.size() == before) {
             return false;
         }
         onWritten(key, Optional.empty());
         return true;
+    }
+
+    private void write(Bytes key, Optional<Bytes> value) {
+        Tree next = tree.write(key, value, at, budget);
+        tree = isTallied.test(key) ? next.tallyingSince(tree) : next;
     }
 
     private void onWritten(Bytes key, Optional<Bytes> value) {

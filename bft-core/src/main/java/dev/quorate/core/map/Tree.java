@@ -23,27 +23,29 @@ public final class Tree {
     private final long size;
     private final long bytes;
     private final long changedBytes;
+    private final Totals tally;
 
-    private Tree(NodeSource source, Link root, long size, long bytes, long changedBytes) {
+    private Tree(NodeSource source, Link root, long size, long bytes, long changedBytes, Totals tally) {
         this.source = source;
         this.root = root;
         this.size = size;
         this.bytes = bytes;
         this.changedBytes = changedBytes;
+        this.tally = tally;
     }
 
     public static Tree empty(NodeSource source) {
-        return new Tree(source, null, 0, 0, 0);
+        return new Tree(source, null, 0, 0, 0, Totals.NONE);
     }
 
     /** The map with this root. Reads nothing yet. */
     public static Tree of(MapRoot root, NodeSource source) {
-        return new Tree(source, new Link(root.node()), root.size(), root.bytes(), 0);
+        return new Tree(source, new Link(root.node()), root.size(), root.bytes(), 0, Totals.NONE);
     }
 
     /** This tree, which finds its nodes in {@code other} once they are stored. */
     Tree on(NodeSource other) {
-        return new Tree(other, root, size, bytes, changedBytes);
+        return new Tree(other, root, size, bytes, changedBytes, tally);
     }
 
     /** The number of entries. */
@@ -59,6 +61,17 @@ public final class Tree {
     /** Grows with each write by about the memory that the write occupies until it is stored. */
     long changedBytes() {
         return changedBytes;
+    }
+
+    /** What the {@linkplain #tallyingSince tallied} writes have added since this map was loaded. It is no part of the state. */
+    Totals tally() {
+        return tally;
+    }
+
+    /** This tree, whose tally includes what it has gained over an earlier one. */
+    Tree tallyingSince(Tree earlier) {
+        Totals gained = new Totals(size - earlier.size, bytes - earlier.bytes);
+        return new Tree(source, root, size, bytes, changedBytes, tally.plus(gained));
     }
 
     /** Visits only the nodes on the path to {@code key}. */
@@ -106,7 +119,8 @@ public final class Tree {
                         next,
                         size + edit.addedEntries(),
                         bytes + edit.addedBytes(),
-                        changedBytes + edit.changedBytes())
+                        changedBytes + edit.changedBytes(),
+                        tally)
                 : this;
     }
 

@@ -109,7 +109,9 @@ final class WatchPermissions {
     }
 
     void onUnwatchedWrites(SequenceNumber at, BitSet firstBytes) {
-        firstBytes.stream().forEach(first -> unwatchedWrites.put(first, at));
+        if (!firstBytes.isEmpty()) {
+            firstBytes.stream().forEach(first -> unwatchedWrites.put(first, at));
+        }
     }
 
     /** Forgets the oldest watch of the client that has the most, so that one client cannot displace another's watches. */

@@ -2,11 +2,8 @@ package dev.quorate.core.receipt;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
-import dev.quorate.core.CallRules;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.KeyedCalls;
-import dev.quorate.core.Operation;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.ProofText;
@@ -143,7 +140,6 @@ public final class Receipt {
                 .toList();
         Statement statement = Statement.decode(content.statement());
         Origin origin = statement.origin();
-        Operation sent = Operation.of(statement.client(), origin.position(), content.call(), CallRules.newest());
         return new ExecutedCall(
                 content.epoch(),
                 signers,
@@ -154,7 +150,7 @@ public final class Receipt {
                 origin.clientName(),
                 origin.serviceVersion(),
                 CallKey.digestIn(content.call()),
-                KeyedCalls.withoutKey(sent).bytes(),
+                CallKey.callIn(content.call()).compact(),
                 content.outcome().kind(),
                 statement.result().value());
     }

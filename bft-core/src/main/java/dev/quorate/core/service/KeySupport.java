@@ -6,22 +6,37 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.core.wrapper.ServiceWrapper;
+import java.util.Optional;
 
-/** Keeps idempotency keys from a service that would take them for a part of the operation. */
+/** Keeps idempotency keys from a service that would take them for a part of the operation, or ignore them. */
 public final class KeySupport {
     private KeySupport() {}
 
-    /** Refuses an operation with a key, unless the service supports keys. */
-    public static void requireFor(Operation operation, ReplicatedService service) throws OperationRefusedException {
-        if (!CallKey.isKeyed(operation.bytes())
-                || ServiceWrapper.find(service, MapService.class).isPresent()) {
-            return; // MapService.execute refuses the key, unless KeyedCalls has removed it.
+    /** Executes a call, unless it has a key that the service does not support. */
+    public static byte[] execute(ReplicatedService service, Operation operation) throws Exception {
+        if (!CallKey.isKeyed(operation.asSent())) {
+            return service.execute(operation);
         }
+        Optional<ReplicatedService> onMap =
+                ServiceWrapper.find(service, MapService.class).map(found -> found);
+        ReplicatedService keeper = onMap.orElse(service);
+        boolean isHidden = operation.rules().has(Versions.Feature.HIDDEN_BOOKKEEPING);
+        if (isHidden
+                || onMap.isEmpty()) { // Otherwise MapService.execute refuses the key, unless KeyedCalls has removed it.
+            requireSupport(keeper, operation);
+        }
+        // The lookup of an outcome has no bytes that a wrapper could judge.
+        return (isHidden && !KeyedCalls.hasKey(operation) ? keeper : service).execute(operation);
+    }
+
+    private static void requireSupport(ReplicatedService service, Operation operation)
+            throws OperationRefusedException {
         try {
             KeyedCalls.requireNoKey(operation);
         } catch (OperationRefusedException refusal) {
-            if (!hidesKeyedCalls(service, operation)) {
+            if (!answersProbe(service, operation)) {
                 throw refusal;
             }
         }
@@ -31,7 +46,7 @@ public final class KeySupport {
      * A wrapper that implements {@link ReplicatedService} itself shows nothing of what it wraps, but must forward
      * {@link ReplicatedService#answerRefused}. The answer is not remembered, so that all replicas ask equally often.
      */
-    private static boolean hidesKeyedCalls(ReplicatedService service, Operation operation) {
+    private static boolean answersProbe(ReplicatedService service, Operation operation) {
         try {
             service.answerRefused(operation, new KeyProbe());
             return true;

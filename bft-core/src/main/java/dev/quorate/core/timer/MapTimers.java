@@ -1,11 +1,13 @@
 package dev.quorate.core.timer;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
+import dev.quorate.core.map.ReservedKeys;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -108,6 +110,10 @@ public final class MapTimers implements TimerSource {
         this.handler = Objects.requireNonNull(handler, "handler");
         service.fireTimersWith(this);
         service.serviceMap().whenReplaced(schedule::resetIndex);
+        KeyRange entries = new KeyRange(
+                entry(BY_KEY, Bytes.EMPTY),
+                KeyRange.withPrefix(entry(BY_TIME, Bytes.EMPTY)).to());
+        service.serviceMap().reserved().reserveAndCount(prefix, entries);
     }
 
     /**
@@ -127,7 +133,8 @@ public final class MapTimers implements TimerSource {
         }
         Instant earliest = operation.time().plusMillis(operation.isTimer() ? 1 : 0);
         Timer timer = new Timer(key, deadline.isBefore(earliest) ? earliest : deadline, operation.client());
-        put(state, timer, ownerFor(operation, state, key), Attempt.first(timer.deadline()));
+        ClientId owner = ReservedKeys.revealed(() -> ownerFor(operation, state, key));
+        put(state, timer, owner, Attempt.first(timer.deadline()));
     }
 
     /** A moved timer keeps its owner, and a handler passes its owner on. Otherwise a client could pull another's timer behind its own backlog. */
@@ -148,9 +155,11 @@ public final class MapTimers implements TimerSource {
 
     private void put(StateMap state, Timer timer, ClientId owner, Attempt attempt) {
         cancel(state, timer.key());
-        // The longer key comes first: if it is too long, neither entry is written.
-        schedule.add(state, timer, owner);
-        state.put(entry(BY_KEY, timer.key()), attempt.encode());
+        ReservedKeys.reveal(() -> {
+            // The longer key comes first: if it is too long, neither entry is written.
+            schedule.add(state, timer, owner);
+            state.put(entry(BY_KEY, timer.key()), attempt.encode());
+        });
     }
 
     /** Cancels the timer with the given key, and returns whether one was pending. */
@@ -161,8 +170,10 @@ public final class MapTimers implements TimerSource {
     }
 
     private void delete(StateMap state, Bytes key, Instant time) {
-        schedule.remove(state, key, time);
-        state.delete(entry(BY_KEY, key));
+        ReservedKeys.reveal(() -> {
+            schedule.remove(state, key, time);
+            state.delete(entry(BY_KEY, key));
+        });
     }
 
     /** Returns the deadline of the timer with this key, or empty if none is pending. Retries do not change it. */
@@ -173,24 +184,25 @@ public final class MapTimers implements TimerSource {
     @Override
     public Optional<Timer> earliest() {
         isPolled = true;
-        return schedule.earliest(service.state());
+        return schedule.earliest(service.serviceMap().view());
     }
 
     @Override
     public Optional<Timer> earliestDue(Instant now, Predicate<ClientId> clients) {
         isPolled = true;
-        offered = schedule.earliestDue(service.state(), now, clients);
+        offered = schedule.earliestDue(service.serviceMap().view(), now, clients);
         return offered;
     }
 
     @Override
     public ClientId ownerOf(Timer timer) {
-        return schedule.ownerOf(service.state(), timer.key(), timer.deadline()).orElse(timer.client());
+        return schedule.ownerOf(service.serviceMap().view(), timer.key(), timer.deadline())
+                .orElse(timer.client());
     }
 
     @Override
     public void remove(Operation timer) throws Exception {
-        Optional<Attempt> stored = nextAttempt(service.state(), timer.bytes());
+        Optional<Attempt> stored = nextAttempt(service.serviceMap().view(), timer.bytes());
         Timer removed = offered.or(this::earliest)
                 .filter(next -> next.key().equals(timer.bytes()))
                 // A replay names the timer itself.
@@ -239,7 +251,7 @@ public final class MapTimers implements TimerSource {
     }
 
     private Optional<Attempt> nextAttempt(StateMap state, Bytes key) {
-        return state.get(entry(BY_KEY, key)).map(Attempt::decode);
+        return ReservedKeys.revealed(() -> state.get(entry(BY_KEY, key))).map(Attempt::decode);
     }
 
     private Bytes entry(byte kind, Bytes key) {

@@ -12,8 +12,8 @@ import java.util.Optional;
  * A wrapper without replicated state of its own. It forwards every call that a subclass does not override. The replica stores the
  * wrapped service as if there were no wrapper, so a {@link MapService} keeps its map on disk, and its watches.
  *
- * <p>A wrapper that checks calls overrides both {@link #execute} and {@link #read}. Timers and watches bypass it. An exception that it throws
- * after the wrapped service has returned does not undo that service's writes.
+ * <p>A wrapper that checks calls overrides {@link #execute}, {@link #read} and {@link #mayWatch}. Timers bypass it. An exception that it
+ * throws after the wrapped service has returned does not undo that service's writes.
  */
 public abstract class ForwardingService extends ServiceWrapper {
     protected ForwardingService(ReplicatedService wrapped) {

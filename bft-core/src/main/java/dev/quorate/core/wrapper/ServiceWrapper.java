@@ -1,5 +1,7 @@
 package dev.quorate.core.wrapper;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -23,8 +25,19 @@ import java.util.Optional;
 public abstract class ServiceWrapper implements ReplicatedService {
     private final ReplicatedService wrapped;
 
+    private final boolean seesCalls;
+
     protected ServiceWrapper(ReplicatedService wrapped) {
         this.wrapped = Objects.requireNonNull(wrapped);
+        this.seesCalls = overrides("execute") || overrides("read");
+    }
+
+    private boolean overrides(String method) {
+        try {
+            return getClass().getMethod(method, Operation.class).getDeclaringClass() != ServiceWrapper.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("every service has this method", e);
+        }
     }
 
     /** Returns the outermost service of a type, among {@code service} and those inside its wrappers. */
@@ -38,6 +51,26 @@ public abstract class ServiceWrapper implements ReplicatedService {
     /** Returns the wrapped service. */
     public final ReplicatedService wrapped() {
         return wrapped;
+    }
+
+    /**
+     * Returns whether a client may see the entries of a range without calling a method: by a watch, in a page or a proof of a stored
+     * collection, or in the journal. The wrapped service's own rules apply as well. This is asked from feature level 9.
+     *
+     * <p>A wrapper that overrides {@link #execute} or {@link #read} must override this too, or it refuses everyone, since clients could
+     * otherwise read around its filter. One that only logs or counts returns true. The answer must be deterministic, and may depend
+     * only on the arguments and on replicated state.
+     *
+     * @throws OperationRefusedException to tell the client why not
+     * @since 3.0
+     */
+    public boolean mayWatch(ClientId client, KeyRange range) throws OperationRefusedException {
+        if (seesCalls) {
+            // This text is a replicated result, so it must not change.
+            throw new OperationRefusedException(
+                    "The service's wrapper may filter calls, so it must decide who may watch, page and prove: override its mayWatch");
+        }
+        return true;
     }
 
     /** Returns empty, because the wrapped service's view would lack the wrapper's state. */

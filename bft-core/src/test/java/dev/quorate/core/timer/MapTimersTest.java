@@ -301,7 +301,7 @@ class MapTimersTest {
         setMany(1, 20, 1);
         at(0, "again 3");
 
-        assertThat(service.state().get(Bytes.fromHex("fe010000000000000003616761696e")))
+        assertThat(service.serviceMap().view().get(Bytes.fromHex("fe010000000000000003616761696e")))
                 .contains(Bytes.fromHex("0000000100000007"));
         assertThat(List.of(firedAt(3), firedAt(4))).containsOnly("1a");
     }

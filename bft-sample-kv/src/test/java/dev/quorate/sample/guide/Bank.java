@@ -16,7 +16,7 @@ import java.util.List;
 /** Accounts with a balance each. Operations and results are text. */
 public final class Bank extends MapService {
     private static final int MAX_LISTED = 100;
-    private static final Bytes OUTCOMES = Bytes.fromHex("ff"); // After all accounts, whose keys are UTF-8.
+    private static final Bytes OUTCOMES = Bytes.fromHex("ff"); // No account begins with it: their keys are UTF-8.
 
     private final KeyedCalls keyed = new KeyedCalls(this, OUTCOMES);
 
@@ -55,7 +55,7 @@ public final class Bank extends MapService {
     private static String list(StateMap state, String prefix) {
         List<String> accounts = new ArrayList<>();
         for (StateMap.Entry entry : state.withPrefix(key(prefix))) {
-            if (accounts.size() == MAX_LISTED || entry.key().compareTo(OUTCOMES) >= 0) {
+            if (accounts.size() == MAX_LISTED) {
                 break; // The rest is never read from disk.
             }
             accounts.add(new String(entry.key().toArray(), UTF_8) + "=" + number(entry.value()));

@@ -83,7 +83,7 @@ final class HistoryRecorder {
                 Optional.ofNullable(answered.get(batch.requests().get(i)))
                         .map(calls::get)
                         .or(() -> Optional.ofNullable(
-                                        unanswered.get(new Invocation(operation.client(), operation.bytes())))
+                                        unanswered.get(new Invocation(operation.client(), operation.asSent())))
                                 .map(Deque::poll))
                         .ifPresent(executed::add);
             }

@@ -13,7 +13,7 @@ public final class OperationsDigest {
     public static Digest of(List<Operation> operations) {
         byte[][] parts = new byte[2 * operations.size()][];
         for (int i = 0; i < operations.size(); i++) {
-            byte[] content = operations.get(i).bytes().unsafeArray();
+            byte[] content = operations.get(i).asSent().unsafeArray();
             parts[2 * i] = ByteBuffer.allocate(2 * Integer.BYTES)
                     .putInt(operations.get(i).client().value())
                     .putInt(content.length)

@@ -1,10 +1,9 @@
 package dev.quorate.simulator.incident;
 
-import dev.quorate.core.CallRules;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.quorate.core.CallKey;
 import dev.quorate.core.ClientId;
-import dev.quorate.core.KeyedCalls;
-import dev.quorate.core.Operation;
-import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Result;
 import dev.quorate.simulator.check.Checker;
 import dev.quorate.simulator.check.Invariant;
@@ -31,12 +30,11 @@ final class BookingsChecker implements Checker {
     @Override
     public Optional<Violation> observe(Observation observation) {
         if (observation instanceof Observation.Invoked call) {
-            Operation sent = Operation.of(call.client(), SequenceNumber.ZERO, call.operation(), CallRules.newest());
             calls.put(
                     new Ticket(call.client(), call.session(), call.ticket()),
-                    Optional.of(KeyedCalls.withoutKey(sent))
-                            .filter(inner -> !inner.bytes().equals(sent.bytes()))
-                            .map(inner -> new Key(call.client(), inner.asString())));
+                    Optional.of(CallKey.callIn(call.operation()))
+                            .filter(inner -> !inner.equals(call.operation()))
+                            .map(inner -> new Key(call.client(), new String(inner.toArray(), UTF_8))));
         } else if (observation instanceof Observation.Completed done
                 && (done.result().outcome() == Result.Outcome.OK
                         || done.result().outcome() == Result.Outcome.REFUSED)) {

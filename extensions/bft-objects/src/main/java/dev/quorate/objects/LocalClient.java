@@ -295,7 +295,8 @@ public final class LocalClient implements BftClient {
             host.requireOpen();
             host.rules.limits().requireOperationFits(operation.length);
             Operation read = host.asServiceSees(Operation.ofFastRead(self, host.position, Bytes.copyOf(operation)));
-            return unlessTooLarge(answer(() -> host.service.read(read).value()));
+            return unlessTooLarge(
+                    answer(() -> host.inScope(() -> host.service.read(read)).value()));
         }
     }
 
@@ -351,7 +352,8 @@ public final class LocalClient implements BftClient {
             if (!(ForwardingService.unwrap(host.service) instanceof MapService service)) {
                 throw new OperationRefusedException("the service has no map");
             }
-            return service.serviceMap().changes(self, range, SequenceNumber.ZERO, after, host.position);
+            return host.inScope(
+                    () -> service.serviceMap().changes(self, range, SequenceNumber.ZERO, after, host.position));
         });
     }
 

@@ -79,6 +79,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
                         Limit.JOURNAL_MIB,
                         read -> objects.recorder().rules().of(read).map(JournalRules::keptFor));
         objects.reportWritesTo(serviceMap());
+        serviceMap().reserved().revealAlways(); // The objects see only their collections.
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
     }

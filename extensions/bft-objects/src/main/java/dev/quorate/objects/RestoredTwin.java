@@ -5,6 +5,7 @@ import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
@@ -84,7 +85,8 @@ final class RestoredTwin {
 
         restored.restore(
                 new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
-        Outcome actual = Outcome.of(() -> restored.transact(operation));
+        Outcome actual = Outcome.of(
+                () -> new ServiceScope(restored).call(operation.rules(), () -> restored.transact(operation)));
         Optional<Call> call = live.objects().call(operation.bytes());
         if (operation.isTimer()) {
             compare(

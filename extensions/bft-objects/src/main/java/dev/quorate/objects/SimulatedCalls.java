@@ -47,8 +47,8 @@ record SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> work
     }
 
     private static ClientId clientOf(Operation sent) {
-        return hasClient(sent.bytes())
-                ? new ClientId(sent.bytes().last(TRAILER_BYTES).unsafeBuffer().getInt())
+        return hasClient(sent.asSent())
+                ? new ClientId(sent.asSent().last(TRAILER_BYTES).unsafeBuffer().getInt())
                 : sent.client();
     }
 
@@ -57,8 +57,8 @@ record SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> work
             setUp(workload, sent);
         }
         return twin.execute(
-                hasClient(sent.bytes())
-                        ? ordered(sent, clientOf(sent), withoutClient(sent.bytes()), 0)
+                hasClient(sent.asSent())
+                        ? ordered(sent, clientOf(sent), withoutClient(sent.asSent()), 0)
                         : named(sent, sent));
     }
 
@@ -66,7 +66,7 @@ record SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> work
         if (needsSetUp()) {
             throw new UnsupportedOperationException("only an ordered call sets the service up");
         }
-        return named(Operation.ofFastRead(clientOf(sent), sent.sequenceNumber(), withoutClient(sent.bytes())), sent);
+        return named(Operation.ofFastRead(clientOf(sent), sent.sequenceNumber(), withoutClient(sent.asSent())), sent);
     }
 
     private boolean needsSetUp() {

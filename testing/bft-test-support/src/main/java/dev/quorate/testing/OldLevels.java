@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
@@ -81,6 +83,11 @@ public final class OldLevels {
      */
     public static ReplicatedService writingAt(int level, int client, ReplicatedService service) {
         return new ForwardingService(service) {
+            @Override
+            public boolean mayWatch(ClientId client, KeyRange range) {
+                return true;
+            }
+
             @Override
             public byte[] execute(Operation operation) throws Exception {
                 CallRules rules = operation.rules();

@@ -1,6 +1,8 @@
 package dev.quorate.simulator.node.service;
 
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
@@ -41,6 +43,11 @@ public final class AlarmClock extends ServiceWrapper {
     @Override
     public Optional<TimerSource> timerSource() {
         return Optional.of(own.alarms);
+    }
+
+    @Override
+    public boolean mayWatch(ClientId client, KeyRange range) {
+        return true;
     }
 
     @Override

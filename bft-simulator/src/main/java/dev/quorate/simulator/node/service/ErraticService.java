@@ -1,5 +1,7 @@
 package dev.quorate.simulator.node.service;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
@@ -53,6 +55,11 @@ public class ErraticService extends ServiceWrapper {
 
     public boolean isCorrupt() {
         return corruption != Corruption.NONE;
+    }
+
+    @Override
+    public boolean mayWatch(ClientId client, KeyRange range) {
+        return true;
     }
 
     @Override

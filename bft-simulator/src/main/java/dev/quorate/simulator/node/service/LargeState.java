@@ -1,5 +1,7 @@
 package dev.quorate.simulator.node.service;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotPart;
@@ -28,6 +30,11 @@ public final class LargeState extends ServiceWrapper {
         super(service);
         this.parts = new SnapshotPart[parts];
         this.versions = new long[parts];
+    }
+
+    @Override
+    public boolean mayWatch(ClientId client, KeyRange range) {
+        return true;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.node.service;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReadResult;
@@ -25,6 +27,11 @@ public final class PaddedResults extends ForwardingService {
     public PaddedResults(ReplicatedService service, int maxPaddingBytes) {
         super(service);
         this.maxPaddingBytes = maxPaddingBytes;
+    }
+
+    @Override
+    public boolean mayWatch(ClientId client, KeyRange range) {
+        return true;
     }
 
     @Override

@@ -1,8 +1,7 @@
 package dev.quorate.objects.hosting;
 
+import dev.quorate.core.CallKey;
 import dev.quorate.core.CallRules;
-import dev.quorate.core.ClientId;
-import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -193,7 +192,7 @@ public final class HostedObjects {
         }
         Optional<PageRead> page = PageRead.of(operation);
         if (page.isPresent()) {
-            return access.answer(page.get(), operation, state);
+            return answer(page.get(), operation, state);
         }
         Call call = admit(operation, state, CallMode.ORDERED_READ);
         recorder.onRead(call);
@@ -211,7 +210,7 @@ public final class HostedObjects {
     public ReadResult read(Operation operation, StateMap state) throws Exception {
         Optional<PageRead> page = PageRead.of(operation);
         if (page.isPresent()) {
-            return ReadResult.of(access.answer(page.get(), operation, state), lastChanged);
+            return ReadResult.of(answer(page.get(), operation, state), lastChanged);
         }
         Call call = admit(operation, state, CallMode.FAST_READ);
         if (!call.signature().isReadOnly()) {
@@ -222,6 +221,11 @@ public final class HostedObjects {
         } catch (HostedObject.Declared e) {
             return ReadResult.of(e.reply, lastChanged);
         }
+    }
+
+    private byte[] answer(PageRead page, Operation operation, StateMap state) throws OperationRefusedException {
+        map.requireWrappersAllow(operation.client(), page.range());
+        return access.answer(page, operation, state);
     }
 
     /** Reads a call, unless a {@link Guarded} object refuses its client. */
@@ -491,10 +495,9 @@ public final class HostedObjects {
 
     /** The call that an operation makes, with or without a key; empty if it is refused. */
     public Optional<Call> call(Bytes operation) {
-        Operation sent = Operation.of(new ClientId(0), SequenceNumber.ZERO.next(), operation, CallRules.newest());
         try {
-            return Optional.of(methods.find(KeyedCalls.withoutKey(sent).bytes(), sent.rules())
-                    .read());
+            return Optional.of(
+                    methods.find(CallKey.callIn(operation), CallRules.newest()).read());
         } catch (OperationRefusedException e) {
             return Optional.empty();
         }

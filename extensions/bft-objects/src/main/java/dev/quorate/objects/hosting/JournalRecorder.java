@@ -106,6 +106,7 @@ public final class JournalRecorder {
             throw new OperationRefusedException(
                     operation.client() + " may not read the journal: see JournalRules.readableBy");
         }
+        map.requireWrappersAllow(operation.client(), JournalStore.KEYS);
         JournalStore store = new JournalStore(map.view());
         return JournalRead.of(operation.bytes())
                 .map(page -> page.answer(store, operation.rules().maxResultBytes()))
@@ -125,7 +126,7 @@ public final class JournalRecorder {
     /** An operation begins, and still has its key. */
     public void begin(Operation sent, boolean isRefusedByDecision) {
         forReceipt = sent.needsReceipt() && sent.rules().has(Versions.Feature.CHAINED_JOURNAL)
-                ? Optional.of(sent.bytes())
+                ? Optional.of(sent.asSent())
                 : Optional.empty();
         isOverruled = isRefusedByDecision;
     }

@@ -9,6 +9,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.backup.OpenedBackup;
 import dev.quorate.core.map.ServiceMap;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.service.KeySupport;
 import dev.quorate.core.service.UnsavedState;
 import dev.quorate.core.timer.TimerSource;
@@ -69,8 +70,12 @@ public final class LocalHost {
     }
 
     public byte[] execute(Operation call) throws Exception {
-        KeySupport.requireFor(call, service);
-        return service.execute(call);
+        return inScope(() -> KeySupport.execute(service, call));
+    }
+
+    /** Runs code that calls the service, whose map needs to know the rules and the wrappers. */
+    public <T, X extends Exception> T inScope(ScopedValue.CallableOp<T, X> code) throws X {
+        return new ServiceScope(service).call(rules, code);
     }
 
     public void requireOpen() {
@@ -106,7 +111,10 @@ public final class LocalHost {
         }
         for (; version < wanted; version++) {
             try {
-                service.migrateToVersion(version + 1);
+                inScope(() -> {
+                    service.migrateToVersion(version + 1);
+                    return null;
+                });
             } catch (Exception e) {
                 throw new IllegalStateException(
                         "the migration to service version " + (version + 1) + " failed: " + e, e);
@@ -117,7 +125,7 @@ public final class LocalHost {
 
     /** Asks the watch rules, and moves the changes to a backup's map from the heap to the disk when they grow large. */
     public void afterOperation() {
-        map().ifPresent(own -> own.afterBatch(position));
+        map().ifPresent(own -> inScope(() -> own.afterBatch(position)));
         try {
             if (backup.isPresent() && map().isPresent()) {
                 map().get().afterOperation(position);

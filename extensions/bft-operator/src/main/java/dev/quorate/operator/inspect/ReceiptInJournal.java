@@ -1,9 +1,7 @@
 package dev.quorate.operator.inspect;
 
-import dev.quorate.core.CallRules;
+import dev.quorate.core.CallKey;
 import dev.quorate.core.InvalidProofException;
-import dev.quorate.core.KeyedCalls;
-import dev.quorate.core.Operation;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Statement;
 import dev.quorate.core.proof.ReceiptContent;
@@ -78,8 +76,7 @@ final class ReceiptInJournal {
                     && inputs.receipt()
                             .equals(Optional.of(CallInputs.receiptDigest(receipt.call(), result.unsafeArray())));
         }
-        Operation sent = Operation.of(stated.client(), stated.origin().position(), receipt.call(), CallRules.newest());
-        return KeyedCalls.withoutKey(sent).bytes().equals(entry.content().operation())
+        return CallKey.callIn(receipt.call()).equals(entry.content().operation())
                 && result.equals(entry.content().value());
     }
 }

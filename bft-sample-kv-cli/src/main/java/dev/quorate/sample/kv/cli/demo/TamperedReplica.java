@@ -1,5 +1,7 @@
 package dev.quorate.sample.kv.cli.demo;
 
+import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
@@ -74,6 +76,11 @@ public final class TamperedReplica extends ForwardingService {
             // Whoever started this process is gone all the same.
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    @Override
+    public boolean mayWatch(ClientId client, KeyRange range) {
+        return true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.objects.journal.store;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
@@ -36,6 +37,10 @@ public final class JournalStore {
             "This client's share of the journal has no room for the call, so the call has not run. Wait until old entries expire, or raise bytesPerClient in a new service version";
 
     static final byte PREFIX = 5;
+
+    /** Where the journal lies in the map. */
+    public static final KeyRange KEYS = KeyRange.withPrefix(Bytes.wrap(new byte[] {PREFIX}));
+
     static final byte SHARED = 0;
     static final byte ENTRY = 1;
     private static final Bytes TOTALS = Bytes.wrap(new byte[] {PREFIX, 2});
