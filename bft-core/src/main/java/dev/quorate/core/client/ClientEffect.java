@@ -35,7 +35,7 @@ public sealed interface ClientEffect {
     /**
      * An invocation ended without a result.
      *
-     * @param why for a local read, what is wrong with its replica
+     * @param why what is wrong with the replica of a local read, or which replicas disagree
      */
     record Fail(long ticket, InvocationException.Reason reason, Optional<String> why) implements ClientEffect {
         public Fail(long ticket, InvocationException.Reason reason) {

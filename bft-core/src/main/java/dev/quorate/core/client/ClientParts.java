@@ -6,8 +6,8 @@ import dev.quorate.core.quorum.QuorumSystem;
 /** A client's rules for counting replies. Tests substitute wrong ones to check that the fault is detected. */
 public class ClientParts {
     /** {@code w}: how many replicas have to send the same result of a request. */
-    public int requestQuorum(QuorumSystem quorums, boolean fastReads) {
-        return fastReads ? quorums.certificate() : quorums.weak();
+    public int requestQuorum(QuorumSystem quorums) {
+        return quorums.certificate();
     }
 
     /** {@code r}: how many replicas have to agree about a read. */

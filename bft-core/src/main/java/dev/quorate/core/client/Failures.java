@@ -1,13 +1,18 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Watch;
 import dev.quorate.crypto.SignerException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** What the caller of a client is told when an invocation has no result. */
 public final class Failures {
@@ -17,14 +22,44 @@ public final class Failures {
         return new InvocationException(reason, message(reason));
     }
 
-    /** A local read has failed. The cause of a refusal tells it from a refusal by the service. */
-    public static InvocationException ofLocalRead(Reason reason, String why) {
-        if (reason != Reason.REFUSED) {
-            return new InvocationException(reason, why);
-        }
-        InvocationException failure = InvocationException.refused(why.getBytes(StandardCharsets.UTF_8));
-        failure.initCause(new ConfigException(why));
+    /** The protocol knows why a call has failed. The cause of a refusal tells it from a refusal by the service. */
+    public static InvocationException explained(Reason reason, String why) {
+        boolean isRefusal = reason == Reason.REFUSED;
+        InvocationException failure = isRefusal
+                ? InvocationException.refused(why.getBytes(StandardCharsets.UTF_8))
+                : new InvocationException(reason, why);
+        failure.initCause(isRefusal ? new ConfigException(why) : new Explanation(why));
         return failure;
+    }
+
+    /** Returns whether the message of a timeout names another cause than missing replies. */
+    public static boolean isExplained(InvocationException timeout) {
+        return timeout.getCause() instanceof Explanation;
+    }
+
+    private static final class Explanation extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private Explanation(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    /**
+     * Says which replicas have given the same result. It blames none, since only a quorum could tell which are right.
+     *
+     * @param isOwn whether they disagree about the call that has failed, rather than an earlier one
+     */
+    public static String disagreement(boolean isOwn, Collection<List<ReplicaId>> groups, ClusterConfig config) {
+        String numbers = groups.stream()
+                .map(group -> group.stream()
+                        .map(id -> config.replica(id).number())
+                        .toList()
+                        .toString())
+                .collect(Collectors.joining(" against "));
+        return "the replicas disagree about " + (isOwn ? "this" : "an earlier") + " call, and no answer has a quorum: "
+                + numbers + ". Check that all run the same code, and that the service is deterministic."
+                + " The call may have been executed, or may yet be";
     }
 
     /** What the cluster's answer means if it is no result. */

@@ -12,7 +12,7 @@ import dev.quorate.core.Protocol;
  * <p><b>MinBFT</b>, {@code n ≥ 2f+1}: {@code q = ⌊n/2⌋+1}. Two of them share at least one replica, perhaps a faulty
  * one, but its USIG keeps it from saying two things or hiding what it said. Again {@code q ≤ n-f}.
  *
- * <p><b>Fast reads</b>: a read counts when {@code r} replicas agree, and then an ordered result only when {@code w} do.
+ * <p><b>Replies</b>: an ordered result counts when {@code w} replicas agree, and a fast read when {@code r} do.
  * {@code r + w > n + f} has a later read meet a correct replica that executed what was acknowledged, and {@code 2r > n +
  * f} one that answered an earlier read. PBFT: {@code r = w = q}. MinBFT: {@code w = q}, and {@code r} what is missing, all
  * replicas if {@code n = 2f+1}.

@@ -580,8 +580,8 @@ final class NettySession {
         }
     }
 
-    /** @param ofLocalRead what the chosen replica has done or said, if the call is a local read */
-    private void fail(long ticket, InvocationException.Reason reason, Optional<String> ofLocalRead) {
+    /** @param known see {@link ClientEffect.Fail#why} */
+    private void fail(long ticket, InvocationException.Reason reason, Optional<String> known) {
         Optional<String> refused = reason == Reason.TIMEOUT ? dialers.refusals() : Optional.empty();
         Optional<InvocationException> explained = signerFailure()
                 .filter(any -> reason == Reason.TIMEOUT)
@@ -589,7 +589,7 @@ final class NettySession {
                 .or(() -> Optional.of(cluster.epoch())
                         .filter(own -> reason == Reason.TIMEOUT && isOutdated())
                         .map(Failures::outdated))
-                .or(() -> ofLocalRead.map(why -> Failures.ofLocalRead(
+                .or(() -> known.map(why -> Failures.explained(
                         reason, why + refused.map(". Not connected: "::concat).orElse(""))))
                 .or(() -> refused.map(why -> Failures.notConnected(why, dialers.keyRefusals())));
         watches.take(ticket)

@@ -56,11 +56,11 @@ public final class Calls {
     }
 
     /** A call's timer has fired. */
-    public void onTimeout(long number, Function<Call, InvocationException.Reason> reason, List<ClientEffect> effects) {
+    public void onTimeout(long number, Function<Call, ClientEffect.Fail> failure, List<ClientEffect> effects) {
         Call call = byNumber.get(number);
         if (call != null) {
             call.hasTimer = false;
-            fail(call, reason.apply(call), effects);
+            end(call, Optional.of(failure.apply(call)), effects);
         }
     }
 

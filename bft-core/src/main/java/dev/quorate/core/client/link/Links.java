@@ -102,7 +102,7 @@ public final class Links {
 
     /** {@code w}: how many replicas have to send the same result of a request. */
     public int replyQuorum() {
-        return parts.requestQuorum(quorums(), config.fastReads());
+        return parts.requestQuorum(quorums());
     }
 
     public QuorumSystem quorums() {

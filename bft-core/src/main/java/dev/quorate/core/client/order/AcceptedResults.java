@@ -10,8 +10,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The digests of a session's latest results. A replica that returns a different result is faulty, and is reported even
- * if its reply is late.
+ * The digests of a session's latest results. A replica whose result differs from a quorum's is faulty, and is reported
+ * even if its reply is late.
  */
 final class AcceptedResults {
     /** Answers that prove no fault: a correct replica has dropped the result, or withholds an agreed time that is old. */
@@ -57,7 +57,11 @@ final class AcceptedResults {
         Digest accepted = results.get(number);
         return accepted != null
                 && !accepted.equals(answer.digest())
-                && !FORGOTTEN.contains(accepted)
-                && !FORGOTTEN.contains(answer.digest());
+                && !isForgotten(accepted)
+                && !isForgotten(answer.digest());
+    }
+
+    static boolean isForgotten(Digest answer) {
+        return FORGOTTEN.contains(answer);
     }
 }

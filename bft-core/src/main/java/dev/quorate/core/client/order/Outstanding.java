@@ -8,6 +8,11 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.core.wire.Verified;
+import dev.quorate.crypto.Digest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -120,6 +125,20 @@ public final class Outstanding {
                 replica,
                 (from, reply) -> new Reply(
                         from, reply.view(), reply.request(), reply.answer().digestOnly(), reply.signature()));
+    }
+
+    /** Whether replicas have given different results, none of which has a quorum. */
+    boolean isDisputed() {
+        return state != State.EXECUTED && call != Call.NONE && groups().size() > 1;
+    }
+
+    /** The replicas that have given a result, grouped by it. */
+    Collection<List<ReplicaId>> groups() {
+        Map<Digest, List<ReplicaId>> groups = new LinkedHashMap<>();
+        replies.forEach((replica, answer) -> groups.computeIfAbsent(answer.digest(), any -> new ArrayList<>())
+                .add(replica));
+        groups.keySet().removeIf(AcceptedResults::isForgotten);
+        return groups.values();
     }
 
     /** An answer that {@code quorum} replicas have given, with the whole result if any of them sent it. Null if there is none. */

@@ -150,7 +150,7 @@ final class CallScheduler implements ClientSession.Caller {
     private boolean carryOut(Verdict verdict, List<ClientEffect> effects) {
         switch (verdict) {
             case START -> start(queue.first(), effects);
-            case OVERDUE -> calls.fail(queue.first(), whyLate(queue.first()), effects);
+            case OVERDUE -> calls.end(queue.first(), Optional.of(whyLate(queue.first())), effects);
             case SHED -> calls.fail(queue.first(), Reason.OVERLOADED, effects);
             case WAIT_FOR_DEADLINE -> session.askForTime(effects);
             case WAIT_FOR_TURN -> session.reserve(queue.first(), queue.size(), effects);
@@ -254,8 +254,10 @@ final class CallScheduler implements ClientSession.Caller {
         startWaiting(effects); // The next call may need no turn.
     }
 
-    private Reason whyLate(Call call) {
-        return queue.holdsUnsent(call) && session.isOverloaded() ? Reason.OVERLOADED : Reason.TIMEOUT;
+    private ClientEffect.Fail whyLate(Call call) {
+        return queue.holdsUnsent(call) && session.isOverloaded()
+                ? new ClientEffect.Fail(call.ticket(), Reason.OVERLOADED)
+                : new ClientEffect.Fail(call.ticket(), Reason.TIMEOUT, session.disagreement(call));
     }
 
     /** A request that has a number stays, because later ones wait for it. But it is not repeated, and its result is not fetched. */

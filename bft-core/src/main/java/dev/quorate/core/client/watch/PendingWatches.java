@@ -35,7 +35,7 @@ import java.util.TreeSet;
  * <ol>
  *   <li>The client accepts the longest history on which {@code f+1} replicas {@linkplain WatchReports#agreed agree}. If
  *       it has changes, the watch ends. Otherwise the cursor moves.
- *   <li>It returns only positions that a reply quorum has executed, so a later fast read cannot see an older state.
+ *   <li>With fast reads, it returns only positions that a quorum has executed, so a later read cannot see an older state.
  *   <li>The watch is stuck if {@code n-f} replicas are beyond the cursor, but do not agree. That is a gap if all
  *       replicas are beyond it, or if the watch is still stuck one retry after asking again. The others may be faulty,
  *       so it cannot wait for them.
@@ -135,7 +135,9 @@ final class PendingWatches {
     void configure() {
         paused.clear();
         witnesses = links.parts.watchQuorum(links.quorums());
-        executors = links.replyQuorum();
+        executors = links.config().fastReads()
+                ? links.replyQuorum()
+                : links.quorums().weak();
         long timeoutMillis = links.config().limits().get(Limit.CLIENT_TIMEOUT);
         long renewalMillis = Math.min(timeoutMillis, Watch.HELD_MILLIS) / RENEWALS;
         retry = Duration.ofMillis(Math.min(links.config().limits().get(Limit.CLIENT_RETRY), renewalMillis));

@@ -31,14 +31,17 @@ class AnswerBudgetTest {
         client.invokes(1, "a")
                 .whatever()
                 .repliesByDigest(1, 1, BULK)
+                .repliesByDigest(2, 1, BULK)
                 .replies(0, 1, BULK)
                 .whatever();
         client.invokesAll(2, Collections.nCopies(20, "b").toArray(String[]::new));
         assertThat(sent()).hasSize(16);
 
         IntStream.rangeClosed(2, 5)
-                .forEach(number ->
-                        client.whatever().repliesByDigest(2, number, BULK).replies(1, number, BULK));
+                .forEach(number -> client.whatever()
+                        .repliesByDigest(2, number, BULK)
+                        .repliesByDigest(3, number, BULK)
+                        .replies(1, number, BULK));
         assertThat(sent()).extracting(request -> request.id().number()).containsExactly(18L, 19L, 20L, 21L);
     }
 
@@ -77,12 +80,14 @@ class AnswerBudgetTest {
         for (int answered = 1; answered <= numbers.size() + 1; answered++) {
             sent().stream().map(Request::id).filter(id -> !id.isQuestion()).forEach(id -> numbers.add(id.number()));
             if (answered < numbers.size()) {
-                client.repliesByDigest(2, answered + 1, BULK).replies(1, answered + 1, BULK);
+                client.repliesByDigest(2, answered + 1, BULK)
+                        .repliesByDigest(3, answered + 1, BULK)
+                        .replies(1, answered + 1, BULK);
             }
         }
         assertThat(numbers).as("a quarter of 96 MiB, once the mean has settled").hasSizeBetween(24, 32);
 
-        client.repliesByDigest(2, 1, BULK).replies(1, 1, BULK);
+        client.repliesByDigest(2, 1, BULK).repliesByDigest(3, 1, BULK).replies(1, 1, BULK);
         assertThat(sent()).filteredOn(request -> !request.id().isQuestion()).hasSizeGreaterThanOrEqualTo(16);
     }
 

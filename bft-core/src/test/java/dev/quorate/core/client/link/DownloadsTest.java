@@ -161,7 +161,10 @@ class DownloadsTest {
     void theDigestBehindAnOfferIsNoFailureButAWithdrawalIs() {
         client.waits(20);
         HeldAnswer name = offer(0, 200_000).get(0).answer();
-        client.repliesByDigest(0, 1, LARGE).repliesByDigest(1, 1, LARGE).nothingElse();
+        client.repliesByDigest(0, 1, LARGE)
+                .repliesByDigest(1, 1, LARGE)
+                .repliesByDigest(2, 1, LARGE)
+                .nothingElse();
 
         receive(AnswerPart.withdrawal(new ReplicaId(0), name)).whatever();
         client.fires(ClientTimer.Kind.WHOLE, 1).sends(1, 1, "a");
@@ -262,7 +265,7 @@ class DownloadsTest {
         client.waits(700).whatever();
         serve(replica, first).whatever();
         withdraw(replica, first.answer());
-        client.replies(1, 1, "a").whatever().replies(2, 1, "a").whatever();
+        client.quorumReplies(1, "a").whatever();
     }
 
     @Test
@@ -318,10 +321,7 @@ class DownloadsTest {
         client.invokesAll(2, "b", "c").whatever();
         for (int number = 2; number < 4; number++) {
             offer(0, MessageType.REPLY, new RequestId(ClientSteps.SELF, ClientSteps.SESSION, number), 100_000);
-            client.repliesByDigest(1, number, "x")
-                    .whatever()
-                    .repliesByDigest(2, number, "x")
-                    .whatever();
+            client.quorumRepliesByDigest(number, "x").whatever();
         }
         fetchesAfter(7_000);
         client.invokes(4, "d").whatever();

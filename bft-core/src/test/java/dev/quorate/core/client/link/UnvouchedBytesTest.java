@@ -35,7 +35,10 @@ class UnvouchedBytesTest {
         client.invokesAll(1, Collections.nCopies(results, "a").toArray(String[]::new))
                 .whatever();
         IntStream.rangeClosed(1, results)
-                .forEach(number -> client.replies(0, number, LARGE).whatever());
+                .forEach(number -> client.replies(0, number, LARGE)
+                        .whatever()
+                        .repliesByDigest(2, number, LARGE)
+                        .whatever());
         return client;
     }
 
@@ -97,7 +100,7 @@ class UnvouchedBytesTest {
                             liar.seal(new Reply(new ReplicaId(0), View.ZERO, id, stated, signature))))
                     .whatever();
         }
-        client.invokes(17, "a").whatever().replies(0, 17, LARGE).whatever();
+        client.invokes(17, "a").whatever().replies(0, 17, LARGE).whatever().repliesByDigest(2, 17, LARGE);
 
         assertThat(completes(client.repliesByDigest(1, 17, LARGE))).isFalse();
     }

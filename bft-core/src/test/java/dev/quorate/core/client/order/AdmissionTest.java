@@ -43,7 +43,7 @@ class AdmissionTest {
     }
 
     private void executes(long number) {
-        client.replies(1, number, "A").whatever().replies(2, number, "A").whatever();
+        client.quorumReplies(number, "A").whatever();
     }
 
     private static List<String> sent(ClientSteps step) {

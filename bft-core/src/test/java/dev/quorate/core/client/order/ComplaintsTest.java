@@ -84,6 +84,7 @@ class ComplaintsTest {
             lastNumber++;
             note(client.replies(1, lastNumber, "A"));
             note(client.replies(2, lastNumber, "A"));
+            note(client.replies(3, lastNumber, "A"));
         }
     }
 
@@ -153,14 +154,14 @@ class ComplaintsTest {
         client.invokes(1, BULK).whatever();
         RequestId question = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, RequestId.QUESTION);
         byte[] idWithoutTime =
-                ByteBuffer.allocate(2 * Long.BYTES).putLong(ClientSteps.SESSION).array();
-        client.repliesTo(0, 0, question, Result.ok(Bytes.wrap(idWithoutTime))).mayUse(1, ClientSteps.SESSION);
+                ByteBuffer.allocate(Long.BYTES).putLong(ClientSteps.SESSION).array();
+        client.quorumReplies(question, Result.ok(Bytes.wrap(idWithoutTime)));
         assertThat(ClientSteps.messagesIn(client.take(), Request.class))
                 .extracting(Request::kind)
                 .containsExactly(Request.Kind.TIME);
 
         RequestId time = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, ++lastNumber);
-        IntStream.of(1, 2)
+        IntStream.of(1, 2, 3)
                 .forEach(
                         replica -> note(client.repliesTo(replica, 0, time, Result.expired(ClientSteps.AGREED_MILLIS))));
     }
@@ -171,7 +172,7 @@ class ComplaintsTest {
         pass(280);
         admits(0);
         pass(90);
-        IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, 2, "A")));
+        IntStream.of(1, 2, 3).forEach(replica -> note(client.replies(replica, 2, "A")));
         pass(300);
 
         assertThat(effects).anyMatch(ClientEffect.Complete.class::isInstance);
@@ -197,7 +198,7 @@ class ComplaintsTest {
             admits(0);
             pass(1);
             lastNumber++;
-            IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
+            IntStream.of(1, 2, 3).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
             pass(800); // The turn ends.
         }
 
@@ -231,7 +232,7 @@ class ComplaintsTest {
         note(client.waits(3000));
         pass(repliesPrecedeTimer ? 0 : 10);
         admits(0);
-        IntStream.of(1, 2).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
+        IntStream.of(1, 2, 3).forEach(replica -> note(client.replies(replica, lastNumber, "A")));
         pass(300);
 
         assertThat(complaints).isEmpty();
@@ -320,6 +321,7 @@ class ComplaintsTest {
         view = 1;
         RequestId first = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
         effects.clear();
+        note(client.repliesTo(3, 0, first, Result.ok(Bytes.EMPTY)));
         IntStream.of(1, 2).forEach(replica -> note(client.repliesTo(replica, view, first, Result.ok(Bytes.EMPTY))));
         assertThat(effects).filteredOn(ClientEffect.Send.class::isInstance).hasSize(1);
 

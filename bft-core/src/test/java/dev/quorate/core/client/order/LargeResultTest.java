@@ -8,8 +8,6 @@ import dev.quorate.core.message.Result;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Results that one replica sends whole, and the others by their digest (Castro and Liskov 1999, section 5.1). Of request 1
@@ -25,11 +23,11 @@ class LargeResultTest {
 
     @Test
     void aDigestAndAWholeResultCompleteACallInEitherOrder() {
-        client.repliesByDigest(1, 1, "large").nothingElse();
+        client.repliesByDigest(1, 1, "large").repliesByDigest(3, 1, "large").nothingElse();
         completes(client.replies(0, 1, "large"));
         client.invokes(12, "b").whatever();
         // Of request 2 it is replica 1.
-        client.replies(1, 2, "LARGE").nothingElse();
+        client.replies(1, 2, "LARGE").repliesByDigest(0, 2, "LARGE").nothingElse();
         client.repliesByDigest(3, 2, "LARGE")
                 .stopsTimer(-2)
                 .completes(12, "LARGE")
@@ -38,9 +36,7 @@ class LargeResultTest {
 
     @Test
     void noOtherReplicaIsAskedWhileTheChosenOneMayStillDeliver() {
-        client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").nothingElse();
-        client.repliesByDigest(3, 1, "large").nothingElse();
+        client.quorumRepliesByDigest(1, "large").nothingElse();
         completes(client.replies(0, 1, "large"));
     }
 
@@ -48,10 +44,7 @@ class LargeResultTest {
     @DisplayName(
             "L4 a silent replica gets as long again as the others took; then these are asked in turn, as their copies prove lost")
     void l4TheChosenReplicaIsSilent() {
-        client.waits(5)
-                .repliesByDigest(1, 1, "large")
-                .repliesByDigest(2, 1, "large")
-                .nothingElse();
+        client.waits(5).quorumRepliesByDigest(1, "large").nothingElse();
         client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
         client.hedgeEndsAfter(10).nothingElse();
         client.hedgeEndsAfter(100).nothingElse();
@@ -63,18 +56,14 @@ class LargeResultTest {
 
     @Test
     void anUnsolicitedWrongResultTriggersNoFetch() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(3, 1, "large");
+        client.waits(5).quorumRepliesByDigest(1, "large");
 
         client.repliesByDigest(3, 1, "other").nothingElse();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void ifAReplicaHasDroppedTheResultTheNextIsAskedAtOnce(int vouching) {
-        client.waits(5);
-        for (int replica = 1; replica <= vouching; replica++) {
-            client.repliesByDigest(replica, 1, "large");
-        }
+    @Test
+    void ifAReplicaHasDroppedTheResultTheNextIsAskedAtOnce() {
+        client.waits(5).quorumRepliesByDigest(1, "large");
         client.hedgeEndsAfter(5).sends(1, 1, "a").nothingElse();
         RequestId id = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
 
@@ -85,15 +74,21 @@ class LargeResultTest {
 
     @Test
     void aReplicaThatWasSilentIsNotWaitedForUntilItRepliesAgain() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.waits(5).quorumRepliesByDigest(1, "large");
         client.hedgeEndsAfter(5).whatever().replies(1, 1, "large").whatever();
         long second = nextTurnOfReplica0(1);
-        client.invokes(10 + second, "c").whatever().repliesByDigest(1, second, "large");
+        client.invokes(10 + second, "c")
+                .whatever()
+                .repliesByDigest(1, second, "large")
+                .repliesByDigest(3, second, "large");
         client.repliesByDigest(2, second, "large").sends(2, second, "c").nothingElse();
         client.replies(0, second, "large").whatever();
 
         long third = nextTurnOfReplica0(second);
-        client.invokes(10 + third, "d").whatever().repliesByDigest(1, third, "large");
+        client.invokes(10 + third, "d")
+                .whatever()
+                .repliesByDigest(1, third, "large")
+                .repliesByDigest(3, third, "large");
         client.repliesByDigest(2, third, "large").nothingElse();
     }
 
@@ -102,7 +97,7 @@ class LargeResultTest {
         long number = last + 1;
         for (; client.chosenFor(number) != 0; number++) {
             client.invokes(10 + number, "b").whatever();
-            client.replies(1, number, "small").replies(2, number, "small").whatever();
+            client.quorumReplies(number, "small").whatever();
         }
         return number;
     }
@@ -110,12 +105,20 @@ class LargeResultTest {
     /** Otherwise all replicas would send each large result over a slow link. But one replica alone must not set that time. */
     @Test
     void theClientWaitsLongerOnceTwoReplicasHaveTakenLongToDeliver() {
-        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.quorumRepliesByDigest(1, "large");
         client.waits(30).replies(0, 1, "large").whatever();
-        client.invokes(12, "b").whatever().repliesByDigest(2, 2, "large").repliesByDigest(3, 2, "large");
+        client.invokes(12, "b")
+                .whatever()
+                .repliesByDigest(0, 2, "large")
+                .repliesByDigest(2, 2, "large")
+                .repliesByDigest(3, 2, "large");
         client.hedgeEndsAfter(0).whatever().waits(20).replies(1, 2, "large").whatever();
 
-        client.invokes(13, "c").whatever().repliesByDigest(0, 3, "large").repliesByDigest(3, 3, "large");
+        client.invokes(13, "c")
+                .whatever()
+                .repliesByDigest(0, 3, "large")
+                .repliesByDigest(1, 3, "large")
+                .repliesByDigest(3, 3, "large");
 
         client.hedgeEndsAfter(40).sends(3, 3, "c").nothingElse();
     }
@@ -124,17 +127,14 @@ class LargeResultTest {
     @DisplayName("L4 if the chosen replica lies, another is asked at once, whoever answers last")
     void l4TheChosenReplicaLies() {
         client.replies(0, 1, "lie").nothingElse();
-        client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").sends(1, 1, "a").nothingElse();
-        client.repliesByDigest(3, 1, "large").nothingElse();
+        client.quorumRepliesByDigest(1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
 
     @Test
     @DisplayName("L4 if the chosen replica lies last, another is asked as well")
     void l4TheChosenReplicaLiesLast() {
-        client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").nothingElse();
+        client.quorumRepliesByDigest(1, "large").nothingElse();
         client.replies(0, 1, "lie").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
@@ -142,7 +142,7 @@ class LargeResultTest {
     @Test
     @DisplayName("L4 if the chosen replica sends no more than the digest, another is asked")
     void l4TheChosenReplicaWithholdsTheResult() {
-        client.repliesByDigest(0, 1, "large").nothingElse();
+        client.repliesByDigest(0, 1, "large").repliesByDigest(2, 1, "large").nothingElse();
         client.repliesByDigest(1, 1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(1, 1, "large"));
     }
@@ -150,8 +150,7 @@ class LargeResultTest {
     @Test
     void ifThereIsNoChannelToTheChosenReplicaAnotherIsAskedAtOnce() {
         client.loses(0).sendsToAll(1, "a").nothingElse();
-        client.repliesByDigest(1, 1, "large").nothingElse();
-        client.repliesByDigest(2, 1, "large").sends(1, 1, "a").nothingElse();
+        client.quorumRepliesByDigest(1, "large").sends(1, 1, "a").nothingElse();
         completes(client.replies(2, 1, "large"));
     }
 
@@ -161,7 +160,7 @@ class LargeResultTest {
         client.repliesByDigest(3, 1, "lie").nothingElse();
         client.replies(3, 1, "lie").nothingElse();
         client.repliesByDigest(3, 1, "lie").nothingElse();
-        client.repliesByDigest(1, 1, "large").nothingElse();
+        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large").nothingElse();
         client.replies(3, 1, "another lie").nothingElse();
         completes(client.replies(0, 1, "large"));
     }
@@ -169,7 +168,7 @@ class LargeResultTest {
     @Test
     void aLateDigestDoesNotReplaceTheWholeResult() {
         client.replies(0, 1, "large").nothingElse();
-        client.repliesByDigest(0, 1, "large").nothingElse();
+        client.repliesByDigest(0, 1, "large").repliesByDigest(1, 1, "large").nothingElse();
         completes(client.repliesByDigest(2, 1, "large"));
     }
 
@@ -179,7 +178,7 @@ class LargeResultTest {
 
     @Test
     void aChangedAnswerThatCompletesTheCallTriggersNoFetch() {
-        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.quorumRepliesByDigest(1, "large");
         client.repliesByDigest(0, 1, "lie").sends(1, 1, "a");
 
         completes(client.replies(0, 1, "large"));
@@ -187,30 +186,33 @@ class LargeResultTest {
 
     @Test
     void aRepeatedDigestIsNoChangedAnswer() {
-        client.repliesByDigest(0, 1, "large").repliesByDigest(1, 1, "large").sends(1, 1, "a");
+        client.repliesByDigest(0, 1, "large")
+                .repliesByDigest(3, 1, "large")
+                .repliesByDigest(1, 1, "large")
+                .sends(1, 1, "a");
 
         client.repliesByDigest(2, 1, "large").repliesByDigest(1, 1, "large").nothingElse();
     }
 
     @Test
     void aNewEpochForgetsWhoWasSilentAndWhoWasAsked() {
-        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.quorumRepliesByDigest(1, "large");
         client.hedgeEndsAfter(0).sends(1, 1, "a").epochBegins().whatever();
 
-        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large").nothingElse();
+        client.quorumRepliesByDigest(1, "large").nothingElse();
         client.hedgeEndsAfter(0).sends(1, 1, "a").nothingElse();
     }
 
     @Test
     void aResultInTimeCostsNoProbe() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.waits(5).quorumRepliesByDigest(1, "large");
         completes(client.waits(4).replies(0, 1, "large"));
         assertThat(client.probed()).isEmpty();
     }
 
     @Test
     void aLostResultIsNotFetchedForACallerThatHasGivenUp() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.waits(5).quorumRepliesByDigest(1, "large");
         client.invokes(12, "b")
                 .whatever()
                 .invokes(13, "c")
@@ -222,7 +224,7 @@ class LargeResultTest {
 
     @Test
     void probesThatAnOutageDelayedAreForgotten() {
-        client.waits(5).repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large");
+        client.waits(5).quorumRepliesByDigest(1, "large");
         client.hedgeEndsAfter(5).whatever().hedgeEndsAfter(10).whatever();
         completes(client.replies(2, 1, "large"));
         client.waits(3_000).answersProbe(0).answersProbe(1).waits(20_000);
@@ -230,6 +232,7 @@ class LargeResultTest {
         client.invokes(12, "b")
                 .whatever()
                 .waits(5)
+                .repliesByDigest(0, 2, "large")
                 .repliesByDigest(2, 2, "large")
                 .repliesByDigest(3, 2, "large");
 

@@ -81,12 +81,13 @@ class PendingReceiptsTest {
     @Test
     void aTrueResultCountsOnlyWithItsReplicasSignature() throws Exception {
         signs(0);
+        signs(3);
         assertThat(replies(1, Answer.whole(STATED), signatureOf(0))).isEmpty();
         assertThat(steps.liars()).containsExactly(new ReplicaId(1));
         assertThat(replies(1, Answer.whole(STATED), Bytes.EMPTY)).isEmpty();
         assertThat(replies(1, Answer.byDigest(STATED), Bytes.EMPTY)).isEmpty();
         assertThat(signersIn(replies(2, Answer.byDigest(STATED), signatureOf(2))))
-                .containsExactly(0, 2);
+                .containsExactly(0, 2, 3);
     }
 
     @Test
@@ -99,7 +100,9 @@ class PendingReceiptsTest {
                 .as("the question may have been lost")
                 .hasSize(1);
         assertThat(signersIn(offers(1))).isEmpty();
-        assertThat(signersIn(offers(2))).containsExactly(1, 2);
+        assertThat(signersIn(offers(2))).isEmpty();
+        signs(3);
+        assertThat(signersIn(offers(3))).containsExactly(1, 2, 3);
     }
 
     private static List<FetchProof> questionsOf(ClientSteps step) {
@@ -131,24 +134,27 @@ class PendingReceiptsTest {
     void aFailureNeedsNoSignatures() {
         Result failed = Result.error(Result.Outcome.SERVICE_FAILED);
         replies(0, Answer.whole(failed), Bytes.EMPTY);
+        replies(2, Answer.whole(failed), Bytes.EMPTY);
 
         assertThat(replies(1, Answer.whole(failed), Bytes.EMPTY)).contains(new ClientEffect.Complete(1, failed));
     }
 
     @Test
     void aReceiptLeavesOutSignaturesOfAnotherResultOrEpoch() {
-        signs(0);
+        signs(3);
         steps.epochBegins().whatever();
         Answer other = Answer.byDigest(Result.ok(CALL));
         replies(3, other, replica(3).signStatement(other.digest()));
+        signs(0);
         signs(1);
         signs(2);
+        offers(0);
         offers(1);
 
         assertThat(offers(2))
                 .last()
                 .isInstanceOfSatisfying(
                         ClientEffect.Receipted.class,
-                        done -> assertThat(done.receipt().signatures()).hasSize(2));
+                        done -> assertThat(done.receipt().signatures()).hasSize(3));
     }
 }

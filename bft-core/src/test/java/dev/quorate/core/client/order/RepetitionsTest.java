@@ -31,9 +31,9 @@ class RepetitionsTest {
     @Test
     void anOrderedReadDoesNotSeeALaterWrite() {
         client.reads(1, "get").whatever().invokes(2, "remove").whatever();
-        client.replies(0, 2, "removed").replies(1, 2, "removed").whatever();
+        client.quorumReplies(2, "removed").whatever();
 
-        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+        client.quorumReplies(FIRST, FORGOTTEN);
 
         assertThat(ClientSteps.messagesIn(client.take(), Request.class)).isEmpty();
     }
@@ -41,9 +41,9 @@ class RepetitionsTest {
     @Test
     void anOrderedReadDoesNotSeeANewerStateThanALaterRead() {
         client.reads(1, "get").whatever().reads(2, "get").whatever();
-        client.replies(0, 2, "old").replies(1, 2, "old").whatever();
+        client.quorumReplies(2, "old").whatever();
 
-        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+        client.quorumReplies(FIRST, FORGOTTEN);
 
         client.stopsTimer(-1).completes(1, FORGOTTEN).nothingElse();
     }
@@ -68,16 +68,13 @@ class RepetitionsTest {
         Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
         client.reads(1, "get").whatever().invokes(2, "remove").whatever();
 
-        client.repliesTo(0, 0, FIRST, evicted)
-                .repliesTo(1, 0, FIRST, evicted)
-                .stopsTimer(-1)
-                .completes(1, evicted);
+        client.quorumReplies(FIRST, evicted).stopsTimer(-1).completes(1, evicted);
     }
 
     @Test
     void aCallWithAKeyIsRepeated() {
         client.on(new ClientEvent.Invoke(1, KEYED)).whatever();
-        client.repliesTo(0, 0, FIRST, FORGOTTEN).repliesTo(1, 0, FIRST, FORGOTTEN);
+        client.quorumReplies(FIRST, FORGOTTEN);
 
         assertThat(ClientSteps.messagesIn(client.take(), Request.class)).hasSize(1);
     }
@@ -98,15 +95,11 @@ class RepetitionsTest {
     void aWriteOfAnEarlierSessionKeepsNoReadFromBeingRepeated() {
         Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
         long next = SESSION + RequestId.SESSION_STEP;
-        client.invokes(1, "put")
-                .whatever()
-                .repliesTo(0, 0, FIRST, evicted)
-                .repliesTo(1, 0, FIRST, evicted)
-                .whatever();
-        client.usesSession(next).mayUse(0, next).mayUse(1, next).reads(2, "get").whatever();
+        client.invokes(1, "put").whatever().quorumReplies(FIRST, evicted).whatever();
+        client.usesSession(next).quorumAllows(next).reads(2, "get").whatever();
 
         RequestId read = new RequestId(SELF, next, 1);
-        client.repliesTo(0, 0, read, FORGOTTEN).repliesTo(1, 0, read, FORGOTTEN);
+        client.quorumReplies(read, FORGOTTEN);
 
         client.sends(0, 2, "get").nothingElse();
     }

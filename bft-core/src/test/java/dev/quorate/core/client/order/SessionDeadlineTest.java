@@ -58,7 +58,7 @@ class SessionDeadlineTest {
 
     private List<String> answer(long number, Result result) {
         RequestId id = new RequestId(SELF, SESSION, number);
-        client.repliesTo(0, 0, id, result).repliesTo(1, 0, id, result);
+        client.quorumReplies(id, result);
         return sent();
     }
 
@@ -92,6 +92,7 @@ class SessionDeadlineTest {
         assertThat(invoke(1, "a")).containsExactly("id?");
         namesTime(0, SESSION, AGREED_MILLIS + lie);
         namesTime(1, SESSION, AGREED_MILLIS);
+        namesTime(2, SESSION);
         assertThat(sent()).containsExactly("1 TIME");
         assertThat(invoke(2, "b")).isEmpty();
         assertThat(expire(1, 0)).containsExactly("2 a until 1 h", "3 b until 1 h");
@@ -103,17 +104,13 @@ class SessionDeadlineTest {
         assertThat(expire(2, 5)).isEmpty();
         assertThat(invoke(3, "c")).isEmpty();
         assertThat(expire(1, 5)).containsExactly("3 a until 6 h", "4 b until 6 h", "5 c until 6 h");
-        client.replies(0, 3, "A")
-                .replies(1, 3, "A")
-                .stopsTimer(-1)
-                .completes(1, "A")
-                .nothingElse();
+        client.quorumReplies(3, "A").stopsTimer(-1).completes(1, "A").nothingElse();
     }
 
     @Test
     void aLargeResultThatIsStillMissingDoesNotHoldUpTheRepetition() {
         client.invokesAll(1, "a", "b").whatever();
-        client.repliesByDigest(1, 1, "large").repliesByDigest(2, 1, "large").whatever();
+        client.quorumRepliesByDigest(1, "large").whatever();
         assertThat(expire(2, 5)).containsExactly("3 b until 6 h");
     }
 
@@ -134,7 +131,7 @@ class SessionDeadlineTest {
         client.invokes(1, "a").whatever().waits(10_000).whatever();
         RequestId id = new RequestId(SELF, SESSION, 1);
         Result expired = Result.expired(DEADLINE + 1);
-        client.repliesTo(0, 0, id, expired).repliesTo(1, 0, id, expired);
+        client.quorumReplies(id, expired);
         client.stopsTimer(-1).fails(1, Reason.TIMEOUT).nothingElse();
     }
 
@@ -176,7 +173,7 @@ class SessionDeadlineTest {
     void anAnswerToTheIdQueryMayBeAsOldAsTheFirstQuery() {
         client.waits(HOUR);
         assertThat(invoke(1, "a")).containsExactly("id?");
-        client.mayUse(0, SESSION).mayUse(1, SESSION);
+        client.quorumAllows(SESSION);
         assertThat(sent()).containsExactly("1 TIME");
     }
 
@@ -190,7 +187,7 @@ class SessionDeadlineTest {
         assertThat(answer(3, Result.error(Result.Outcome.SESSION_EVICTED))).containsExactly("id?");
 
         long next = SESSION + RequestId.SESSION_STEP;
-        client.usesSession(next).mayUse(0, next).mayUse(1, next).whatever();
+        client.usesSession(next).quorumAllows(next).whatever();
 
         assertThat(invoke(3, "c")).containsExactly("1 c until 2 h");
     }
@@ -229,7 +226,7 @@ class SessionDeadlineTest {
         assertThat(expire(1, 0)).containsExactly("id?");
 
         long next = SESSION + RequestId.SESSION_STEP;
-        client.usesSession(next).mayUse(0, next).mayUse(1, next);
+        client.usesSession(next).quorumAllows(next);
 
         assertThat(sent()).containsExactly("1 a until 1 h", "2 b until 1 h");
     }
@@ -237,7 +234,7 @@ class SessionDeadlineTest {
     @Test
     void aTimeThatReplicasWithholdIsAskedForAgainAndNobodyIsBlamed() {
         invoke(1, "a");
-        client.repliesTo(2, 0, new RequestId(SELF, SESSION, 1), Result.expired(DEADLINE + 1));
+        client.repliesTo(0, 0, new RequestId(SELF, SESSION, 1), Result.expired(DEADLINE + 1));
         assertThat(answer(1, NO_TIME)).containsExactly("2 TIME");
         assertThat(answer(2, Result.error(Result.Outcome.NUMBER_TOO_OLD))).containsExactly("3 TIME");
         assertThat(expire(3, 30)).containsExactly("4 a until 31 h");

@@ -25,10 +25,9 @@ class SessionIdTest {
     void theFirstRequestWaitsForTheAnswerOfEnoughReplicas() {
         ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
         client.invokes(1, "a").sendsToAll(QUESTION, "").startsTimer(-1, 10_000).nothingElse();
-        client.mayUse(3, HIGHER + RequestId.SESSION_STEP).nothingElse();
+        client.mayUse(0, HIGHER + RequestId.SESSION_STEP).nothingElse();
         client.retryTimerFires().sendsToAll(QUESTION, "").nothingElse();
-        client.mayUse(0, HIGHER).nothingElse();
-        client.mayUse(1, HIGHER).usesSession(HIGHER).sends(0, 1, "a").nothingElse();
+        client.quorumAllows(HIGHER).usesSession(HIGHER).sends(0, 1, "a").nothingElse();
     }
 
     /**
@@ -43,15 +42,12 @@ class SessionIdTest {
         client.invokes(3, "c").whatever();
         Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
         for (int number = 1; number <= 2; number++) {
-            client.repliesTo(0, 0, new RequestId(SELF, SESSION, number), evicted)
-                    .nothingElse();
-            client.repliesTo(1, 0, new RequestId(SELF, SESSION, number), evicted)
+            client.quorumReplies(new RequestId(SELF, SESSION, number), evicted)
                     .stopsTimer(-number)
                     .completes(number, evicted);
         }
         client.usesSession(HIGHER).sendsToAll(QUESTION, "").nothingElse();
-        client.mayUse(0, HIGHER).nothingElse();
-        client.mayUse(1, HIGHER).sends(0, 1, "c").nothingElse();
+        client.quorumAllows(HIGHER).sends(0, 1, "c").nothingElse();
     }
 
     /** The client took no answer to its reads any more: each waited for its timer, and was then ordered. */
@@ -82,7 +78,7 @@ class SessionIdTest {
         ClientSteps client = ClientSteps.beforeItsSessionIsOpen();
         client.regains(0).whatever();
 
-        client.mayUse(3, HIGHER).mayUse(0, SESSION).mayUse(1, SESSION).whatever();
+        client.mayUse(0, HIGHER).quorumAllows(SESSION).whatever();
 
         assertThat(client.liars()).isEmpty();
     }
@@ -93,11 +89,11 @@ class SessionIdTest {
         RequestId second = new RequestId(SELF, SESSION, 2);
         Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
         client.invokesAll(1, "a", "b").whatever();
-        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
-        client.repliesTo(0, 0, second, evicted).repliesTo(1, 0, second, evicted).whatever();
-        client.usesSession(HIGHER).mayUse(0, HIGHER).mayUse(1, HIGHER).whatever();
+        client.quorumReplies(1, "A").whatever();
+        client.quorumReplies(second, evicted).whatever();
+        client.usesSession(HIGHER).quorumAllows(HIGHER).whatever();
 
-        client.repliesTo(2, 0, new RequestId(SELF, HIGHER, 1), Result.ok(Bytes.EMPTY));
+        client.repliesTo(0, 0, new RequestId(SELF, HIGHER, 1), Result.ok(Bytes.EMPTY));
 
         assertThat(client.liars()).isEmpty();
     }
@@ -130,15 +126,11 @@ class SessionIdTest {
         RequestId first = new RequestId(SELF, SESSION, 1);
         Result evicted = Result.error(Result.Outcome.SESSION_EVICTED);
         client.reads(1, "get").whatever();
-        client.repliesTo(0, 0, first, evicted).repliesTo(1, 0, first, evicted);
+        client.quorumReplies(first, evicted);
         client.usesSession(HIGHER).sendsToAll(QUESTION, "").nothingElse();
         client.invokes(2, "put").whatever();
 
-        client.mayUse(0, HIGHER)
-                .mayUse(1, HIGHER)
-                .sends(0, 1, "get")
-                .sends(0, 2, "put")
-                .nothingElse();
+        client.quorumAllows(HIGHER).sends(0, 1, "get").sends(0, 2, "put").nothingElse();
         client.timerFires(-1).fails(1, InvocationException.Reason.TIMEOUT).nothingElse();
     }
 
@@ -147,11 +139,7 @@ class SessionIdTest {
         ClientSteps client = ClientSteps.ofFourReplicas().waits(60_000);
 
         client.invokes(1, "a").sendsToAll(QUESTION, "").startsTimer(-1, 10_000).nothingElse();
-        client.mayUse(0, HIGHER)
-                .mayUse(1, HIGHER)
-                .usesSession(HIGHER)
-                .sends(0, 1, "a")
-                .nothingElse();
+        client.quorumAllows(HIGHER).usesSession(HIGHER).sends(0, 1, "a").nothingElse();
     }
 
     @Test
@@ -165,12 +153,8 @@ class SessionIdTest {
                                 .take(),
                         Request.class))
                 .containsExactly(new Request(new RequestId(SELF, SESSION, 3), Bytes.EMPTY, Request.Kind.CLOSE, 3));
-        client.replies(0, 1, "A").replies(1, 1, "A").whatever();
-        client.replies(0, 2, "B")
-                .replies(1, 2, "B")
-                .stopsTimer(-2)
-                .completes(2, "B")
-                .nothingElse();
+        client.quorumReplies(1, "A").whatever();
+        client.quorumReplies(2, "B").stopsTimer(-2).completes(2, "B").nothingElse();
     }
 
     @Test

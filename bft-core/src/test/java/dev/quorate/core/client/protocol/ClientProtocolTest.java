@@ -12,6 +12,7 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.View;
+import dev.quorate.core.client.ClientEffect;
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientRules;
 import dev.quorate.core.client.ClientSteps;
@@ -21,6 +22,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -32,9 +34,9 @@ class ClientProtocolTest {
     void aRequestSaysHowManyResultsAreStillNeeded() {
         ClientSteps deep = ClientSteps.withManyOutstanding().invokesAll(1, "a", "b", "c");
         assertThat(spans(deep)).containsExactly(1, 2, 3);
-        deep.replies(1, 2, "B").replies(2, 2, "B").whatever();
+        deep.quorumReplies(2, "B").whatever();
         assertThat(spans(deep.invokes(4, "d"))).containsExactly(4);
-        deep.replies(1, 1, "A").replies(2, 1, "A").whatever();
+        deep.quorumReplies(1, "A").whatever();
         assertThat(spans(deep.invokes(5, "e"))).containsExactly(3);
     }
 
@@ -58,8 +60,7 @@ class ClientProtocolTest {
     void aCancelledInvocationThatWaitsIsNeverSent() {
         client.invokesAll(11, "a", "b", "c", "d").whatever();
         client.on(new ClientEvent.Cancel(13)).stopsTimer(-3).nothingElse();
-        client.replies(1, 1, "A").nothingElse();
-        client.replies(3, 1, "A")
+        client.quorumReplies(1, "A")
                 .stopsTimer(-1)
                 .completes(11, "A")
                 .sends(0, 3, "d")
@@ -77,11 +78,7 @@ class ClientProtocolTest {
     void theRestOfTheQueueStartsIfItFitsAfterACancellation() {
         ClientSteps busy = ClientSteps.withDeepPipeline(false);
         busy.invokesAll(1, Collections.nCopies(66, "a").toArray(String[]::new)).whatever();
-        busy.replies(1, 1, "A")
-                .replies(3, 1, "A")
-                .stopsTimer(-1)
-                .completes(1, "A")
-                .nothingElse();
+        busy.quorumReplies(1, "A").stopsTimer(-1).completes(1, "A").nothingElse();
 
         busy.on(new ClientEvent.Cancel(65)).stopsTimer(-65).sends(0, 65, "a").nothingElse();
     }
@@ -92,11 +89,43 @@ class ClientProtocolTest {
     }
 
     @Test
-    void aResultCountsWhenTwoReplicasSayTheSame() {
+    void aResultCountsWhenAQuorumSaysTheSame() {
         client.invokes(11, "a").whatever();
-        client.replies(1, 1, "A").nothingElse();
+        client.replies(1, 1, "A").replies(0, 1, "A").nothingElse();
         client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
         client.replies(2, 1, "A").nothingElse();
+    }
+
+    @Test
+    void twoAgainstTwoGivesNoResultAndBlamesNobody() {
+        client.invokesAll(11, "a", "b", "c").whatever();
+        client.replies(0, 1, "80")
+                .replies(2, 1, "90")
+                .replies(1, 1, "80")
+                .replies(3, 1, "90")
+                .nothingElse();
+
+        assertThat(timeoutOf(1).orElseThrow()).contains("disagree about this call", "[0, 1] against [2, 3]");
+        assertThat(timeoutOf(2).orElseThrow()).as("was sent").contains("disagree about an earlier call");
+        assertThat(timeoutOf(3).orElseThrow()).as("was queued").contains("disagree about an earlier call");
+        assertThat(client.liars()).isEmpty();
+    }
+
+    @Test
+    void missingAndForgottenResultsAreNoDisagreement() {
+        client.invokesAll(11, "a", "b").whatever();
+        client.replies(0, 1, "A").replies(1, 1, "A").replies(0, 2, "B").replies(1, 2, "another");
+        client.repliesTo(2, 0, new RequestId(SELF, SESSION, 1), Result.error(Result.Outcome.NUMBER_TOO_OLD));
+
+        assertThat(timeoutOf(1)).isEmpty();
+    }
+
+    /** What the client knows about why that call has timed out. */
+    private Optional<String> timeoutOf(long call) {
+        ClientEffect.Fail failure =
+                (ClientEffect.Fail) client.timerFires(-call).take().getFirst();
+        assertThat(failure.reason()).isEqualTo(Reason.TIMEOUT);
+        return failure.why();
     }
 
     @Test
@@ -104,21 +133,22 @@ class ClientProtocolTest {
     void l4OneLiarOfFour() {
         client.invokes(11, "a").whatever();
         client.replies(2, 1, "lie").nothingElse();
-        client.replies(0, 1, "A").nothingElse();
+        client.replies(0, 1, "A").replies(3, 1, "A").nothingElse();
         client.replies(2, 1, "another lie").nothingElse();
         client.replies(1, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
-    @DisplayName("L4: f lying repliers that agree are not enough; f+1 is three of seven")
+    @DisplayName("L4: f lying repliers that agree are not enough; a quorum is five of seven")
     void l4TwoLiarsOfSeven() {
         ClientSteps seven = ClientSteps.ofSevenReplicas();
         seven.invokes(11, "a").whatever();
         seven.replies(5, 1, "lie").nothingElse();
         seven.replies(6, 1, "lie").nothingElse();
-        seven.replies(0, 1, "A").nothingElse();
-        seven.replies(1, 1, "A").nothingElse();
-        seven.replies(2, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
+        for (int replica = 0; replica < 4; replica++) {
+            seven.replies(replica, 1, "A").nothingElse();
+        }
+        seven.replies(4, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
@@ -129,8 +159,7 @@ class ClientProtocolTest {
         client.loses(0).sendsToAll(1, "a").nothingElse();
         client.invokes(12, "b").startsTimer(-2, 10_000).sendsToAll(2, "b").whatever();
         client.regains(0).sends(0, 1, "a").sends(0, 2, "b").nothingElse();
-        client.replies(1, 1, "A").whatever();
-        client.replies(2, 1, "A").whatever();
+        client.quorumReplies(1, "A").whatever();
         client.invokes(13, "c").startsTimer(-3, 10_000).sends(0, 3, "c").whatever();
     }
 
@@ -148,15 +177,17 @@ class ClientProtocolTest {
         client.invokes(11, "a").whatever();
         client.replies(1, 1, "old").nothingElse();
         client.replies(1, 1, "A").nothingElse();
-        client.replies(2, 1, "old").nothingElse();
+        client.replies(2, 1, "old").replies(0, 1, "old").nothingElse();
+        client.replies(0, 1, "A").nothingElse();
         client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
     @Test
-    @DisplayName("L4: a replica that answers something else than f+1 others is named, also if it is late")
+    @DisplayName("L4: a replica that answers something else than a quorum is named, also if it is late")
     void l4AWrongAnswerIsReported() {
         client.invokes(11, "a").whatever();
-        client.replies(3, 1, "B").replies(0, 1, "A").nothingElse();
+        client.replies(3, 1, "B").replies(0, 1, "A").replies(2, 1, "A").nothingElse();
+        assertThat(client.liars()).isEmpty();
         client.replies(1, 1, "A").whatever();
         assertThat(client.liars()).containsExactly(new ReplicaId(3));
         client.replies(2, 1, "C").nothingElse();
@@ -169,7 +200,7 @@ class ClientProtocolTest {
         client.invokes(11, "a").whatever();
         client.repliesTo(3, 0, request, Result.error(Result.Outcome.NUMBER_TOO_OLD))
                 .nothingElse();
-        client.replies(0, 1, "A").nothingElse();
+        client.replies(0, 1, "A").replies(2, 1, "A").nothingElse();
         client.replies(1, 1, "A").whatever();
         client.repliesTo(2, 0, request, Result.error(Result.Outcome.SESSION_EVICTED))
                 .nothingElse();
@@ -181,7 +212,7 @@ class ClientProtocolTest {
         RequestId request = new RequestId(SELF, SESSION, 1);
         Result error = Result.error(Result.Outcome.SERVICE_FAILED);
         client.invokes(11, "a").whatever();
-        client.repliesTo(0, 0, request, error).nothingElse();
+        client.repliesTo(0, 0, request, error).repliesTo(3, 0, request, error).nothingElse();
         client.repliesTo(1, 0, request, Result.ok(bytes(""))).nothingElse();
         client.repliesTo(2, 0, request, error)
                 .stopsTimer(-1)
@@ -208,8 +239,7 @@ class ClientProtocolTest {
     @Test
     void aTimerThatFiresLateIsIgnored() {
         client.invokes(11, "a").whatever();
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A").whatever();
+        client.quorumReplies(1, "A").whatever();
         client.retryTimerFires().nothingElse();
         client.timerFires(-1).nothingElse();
         client.timerFires(-99).nothingElse();
@@ -224,10 +254,8 @@ class ClientProtocolTest {
         client.retryTimerFires().sendsToAll(1, "a").nothingElse();
 
         client.invokes(12, "b").startsTimer(-2, 10_000).sends(0, 2, "b").nothingElse();
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A").nothingElse();
-        client.replies(0, 2, "B").nothingElse();
-        client.replies(1, 2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
+        client.quorumReplies(1, "A").nothingElse();
+        client.quorumReplies(2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
     }
 
     @Test
@@ -238,10 +266,8 @@ class ClientProtocolTest {
         client.invokes(13, "c").startsTimer(-3, 10_000).nothingElse();
 
         // The second completes, but the first does not: the replicas' window has not moved.
-        client.replies(0, 2, "B").nothingElse();
-        client.replies(1, 2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A")
+        client.quorumReplies(2, "B").stopsTimer(-2).completes(12, "B").nothingElse();
+        client.quorumReplies(1, "A")
                 .stopsTimer(-1)
                 .completes(11, "A")
                 .sends(0, 3, "c")
@@ -253,11 +279,9 @@ class ClientProtocolTest {
         client.invokes(11, "a").whatever();
         client.invokes(12, "b").whatever();
         client.invokes(13, "c").whatever();
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A").whatever();
+        client.quorumReplies(1, "A").whatever();
         client.timerFires(-3).fails(13, Reason.TIMEOUT).nothingElse();
-        client.replies(0, 3, "C").nothingElse();
-        client.replies(1, 3, "C").nothingElse();
+        client.quorumReplies(3, "C").nothingElse();
     }
 
     @Test
@@ -268,8 +292,7 @@ class ClientProtocolTest {
         client.invokes(13, "c").whatever();
         client.invokes(14, "d").whatever();
         client.timerFires(-3).fails(13, Reason.TIMEOUT).nothingElse();
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A")
+        client.quorumReplies(1, "A")
                 .stopsTimer(-1)
                 .completes(11, "A")
                 .sends(0, 3, "d")
@@ -285,8 +308,7 @@ class ClientProtocolTest {
         }
         client.invokes(bound + 1, "a").fails(bound + 1, Reason.OVERLOADED).nothingElse();
 
-        client.replies(0, 1, "A").nothingElse();
-        client.replies(1, 1, "A").whatever();
+        client.quorumReplies(1, "A").whatever();
         client.invokes(bound + 2, "a").startsTimer(-(bound + 2), 10_000).nothingElse();
         client.invokes(bound + 3, "a").fails(bound + 3, Reason.OVERLOADED).nothingElse();
     }
@@ -307,8 +329,8 @@ class ClientProtocolTest {
         for (int number = 1; number <= 3; number++) {
             client.invokes(10 + number, "a").whatever();
             client.replies(3, 1L << 60, number, "A").nothingElse();
-            client.replies(0, 0, number, "A").whatever();
-            client.replies(1, 1, number, "A").nothingElse();
+            client.replies(0, 0, number, "A").nothingElse();
+            client.replies(1, 1, number, "A").whatever();
             client.replies(2, 1, number, "A").nothingElse();
             assertThat(client.client().view()).isEqualTo(new View(1));
         }
@@ -349,6 +371,7 @@ class ClientProtocolTest {
 
         client.replies(2, 7, 1, "A").nothingElse();
         assertThat(client.client().view()).isEqualTo(new View(1));
+        client.replies(1, 1, "A").nothingElse();
         client.replies(3, 1, "A").stopsTimer(-1).completes(11, "A").nothingElse();
     }
 
@@ -363,7 +386,7 @@ class ClientProtocolTest {
     void wrongAnswersAreRecognisedForAsManyRequestsAsMayBeOutstanding() {
         for (int number = 1; number <= 3; number++) {
             client.invokes(number, "a").whatever();
-            client.replies(0, number, "A").replies(1, number, "A").whatever();
+            client.quorumReplies(number, "A").whatever();
         }
 
         client.replies(2, 1, "lie").replies(3, 2, "lie");
@@ -376,11 +399,9 @@ class ClientProtocolTest {
         RequestId request = new RequestId(SELF, SESSION, 1);
         Result forgotten = Result.error(Result.Outcome.NUMBER_TOO_OLD);
         client.invokes(11, "a").whatever();
-        client.repliesTo(0, 0, request, forgotten)
-                .repliesTo(1, 0, request, forgotten)
-                .whatever();
+        client.quorumReplies(request, forgotten).whatever();
 
-        client.replies(2, 1, "A");
+        client.replies(0, 1, "A");
 
         assertThat(client.liars()).isEmpty();
     }

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class OverloadTest {
 
     private ClientSteps answer(long number) {
         answered.add(number);
-        return client.replies(1, number, "A").replies(2, number, "A");
+        return client.quorumReplies(number, "A");
     }
 
     private ClientSteps invokesLarge(int count) {
@@ -112,7 +113,9 @@ class OverloadTest {
             long number = inCluster.remove();
             if (client.chosenFor(number) == 3) {
                 withheld.add(number);
-                client.repliesByDigest(1, number, "A").repliesByDigest(2, number, "A");
+                client.repliesByDigest(0, number, "A")
+                        .repliesByDigest(1, number, "A")
+                        .repliesByDigest(2, number, "A");
             } else {
                 answer(number);
             }
@@ -126,7 +129,7 @@ class OverloadTest {
                         client.fires(ClientTimer.Kind.WHOLE, number).take().get(0))
                 .extracting(send -> send.to().value())
                 .as("those that replied share the work")
-                .containsOnly(1, 2);
+                .containsOnly(0, 1, 2);
         withheld.forEach(number -> client.replies(1, number, "A").whatever());
         invokesLarge(64);
         assertThat(sent()).hasSizeGreaterThan(16);
@@ -135,7 +138,7 @@ class OverloadTest {
     @Test
     void aRequestWhoseLargeResultIsMissingIsSentAgainInTheNextEpoch() {
         invokesLarge(2).whatever();
-        client.repliesByDigest(1, 1, "A").repliesByDigest(2, 1, "A").whatever();
+        client.quorumRepliesByDigest(1, "A").whatever();
         client.epochBegins().sendsToAll(1, LARGE).nothingElse();
         answer(1);
         assertThat(sent()).containsExactly(2L);
@@ -306,10 +309,7 @@ class OverloadTest {
     void aWithheldResultTakesNoRoomInTheWindow() {
         client.invokesAll(1, "a", "a", "a", "a").whatever().waits(3_000).whatever();
         for (int number = 1; number <= 4; number++) {
-            client.repliesByDigest(1, number, "A")
-                    .whatever()
-                    .repliesByDigest(2, number, "A")
-                    .whatever();
+            client.quorumRepliesByDigest(number, "A").whatever();
         }
 
         client.invokes(5, "b");
@@ -374,12 +374,11 @@ class OverloadTest {
             client.invokesAll(100 + quick, "a", "b").whatever().waits(10);
             answer(quick).whatever();
             if (isDownload) {
-                client.repliesByDigest(1, slow, "A")
-                        .repliesByDigest(2, slow, "A")
-                        .whatever();
+                client.quorumRepliesByDigest(slow, "A").whatever();
             }
             client.waits(3_990).whatever();
-            client.replies(1, slow, "A").whatever().replies(2, slow, "A").whatever();
+            IntStream.of(1, 2, 3)
+                    .forEach(replica -> client.replies(replica, slow, "A").whatever());
         }
         invokesLarge(10).whatever().waits(7_000).whatever();
 

@@ -119,7 +119,7 @@ class FastReadTest {
         client.replies(2, 1, "ok").stopsTimer(-1).completes(11, "ok").nothingElse();
         assertFails(FastReadTest::acknowledgement, new ClientParts() {
             @Override
-            public int requestQuorum(QuorumSystem quorums, boolean fastReads) {
+            public int requestQuorum(QuorumSystem quorums) {
                 return quorums.weak();
             }
         });

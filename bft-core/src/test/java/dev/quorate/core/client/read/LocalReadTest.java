@@ -88,8 +88,8 @@ class LocalReadTest {
     void aReadNamesTheLastCompletedRequest() {
         assertThat(start(1, 3).after()).isZero();
         client.invokesAll(2, "a", "b").whatever();
-        client.replies(1, 2, "B").whatever().replies(2, 2, "B").whatever();
-        client.replies(1, 1, "A").whatever().replies(2, 1, "A").whatever();
+        client.quorumReplies(2, "B").whatever();
+        client.quorumReplies(1, "A").whatever();
         assertThat(start(4, 3).after()).isEqualTo(2);
     }
 

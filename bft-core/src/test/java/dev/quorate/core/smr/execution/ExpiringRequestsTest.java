@@ -108,7 +108,6 @@ class ExpiringRequestsTest extends TestParts {
         use(keys.with(Limit.WHOLE_REPLY_BYTES, 0), new CommonParts());
         for (int number = 1; number <= 2; number++) {
             order(NOON, request(number, Request.Kind.TIME, 0));
-            parts.replies.onNeeded();
             assertThat(replies(complete())).containsExactly(Result.expired(NOON));
         }
     }

@@ -98,7 +98,7 @@ class DepartureStepsTest extends TestParts {
                                 learned.judging(),
                                 learned.coolDown(),
                                 new Carryover.Ends(List.of(List.of(2)), false),
-                                0,
+                                1,
                                 learned.chunks(),
                                 List.of(),
                                 List.of(),

@@ -27,7 +27,7 @@ class ForwardingTest extends TestParts {
 
     ForwardingTest() {
         use(4, Limits.defaults());
-        requests = new RequestHandler(parts, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {});
     }
 
     /** The sessions of the requests that go out when one request of each of so many sessions arrives. */
@@ -73,7 +73,7 @@ class ForwardingTest extends TestParts {
     @Test
     void manyClientsShareFourSessionsWorth() {
         use(ConfigAndKeys.of(Protocol.PBFT, 4, 6, Limits.defaults()), new CommonParts());
-        requests = new RequestHandler(parts, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {});
 
         assertThat(IntStream.range(0, 6).map(this::flood).sum()).isEqualTo(4 * 64);
     }
@@ -258,7 +258,7 @@ class ForwardingTest extends TestParts {
 
     private void useProbes() {
         use(keys, new CommonParts());
-        requests = new RequestHandler(parts, () -> {}, false);
+        requests = new RequestHandler(parts, () -> {});
     }
 
     private void primaryAnswersProbe() {

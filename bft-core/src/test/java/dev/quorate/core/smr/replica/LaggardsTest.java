@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LaggardsTest extends TestParts {
     private static final int LONGEST_TIMEOUT_TICKS = 640;
 
-    private void begin(int epochsWithLaggard, boolean fastReads) {
-        use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL, fastReads).renewedAt(seq(4)), InstantLinks.pbft());
+    private void begin(int epochsWithLaggard) {
+        use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL).renewedAt(seq(4)), InstantLinks.pbft());
         Carryover none = Carryover.NONE;
         Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
         bare.inherit(new Carryover(
@@ -55,7 +55,7 @@ class LaggardsTest extends TestParts {
     }
 
     private void beginWithState(int epochsWithLaggard) {
-        begin(epochsWithLaggard, true);
+        begin(epochsWithLaggard);
         install();
     }
 
@@ -89,17 +89,16 @@ class LaggardsTest extends TestParts {
         repeat((int) intervals, () -> bare.passInterval(true));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, 3", "false, 0"})
-    void anEpochCountsOnlyIfClientsMayNeedEveryCorrectReply(boolean fastReads, int count) {
-        begin(2, fastReads);
+    @Test
+    void anEpochCountsBecauseClientsMayNeedEveryCorrectReply() {
+        begin(2);
         install();
-        assertThat(parts.laggards.carryover()).isEqualTo(count);
+        assertThat(parts.laggards.carryover()).isEqualTo(3);
     }
 
     @Test
     void theCountEndsOnceAllButTheRejoinedReplicaHaveTheState() {
-        begin(2, true);
+        begin(2);
         shows(3, 4);
         assertThat(parts.laggards.carryover()).isEqualTo(3);
         install();
@@ -186,7 +185,7 @@ class LaggardsTest extends TestParts {
     @ParameterizedTest
     @ValueSource(ints = {0, 4})
     void aLaggardRepliesAsSoonAsItHasTheState(int epochs) {
-        begin(epochs, true);
+        begin(epochs);
         retransmit(1, 1);
         retransmit(2, 1);
         pass(1);

@@ -87,7 +87,7 @@ class ModeStepsTest extends TestParts {
     }
 
     private void assertThatARepetitionAfterATenureCounts(int number) {
-        RequestHandler requests = new RequestHandler(parts, () -> {}, false);
+        RequestHandler requests = new RequestHandler(parts, () -> {});
         Runnable send = () -> requests.onRequest(request(0, 1, number));
         send.run();
         assertThat(ticks(30).sent(ReqViewChange.class)).isEmpty();
@@ -169,7 +169,7 @@ class ModeStepsTest extends TestParts {
     @Test
     void l1ARepeatedRequestIsAnsweredOnceInAnIntervalAndShowsPeersWhereTheReplicaIs() {
         List<String> announced = new ArrayList<>();
-        RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"), true);
+        RequestHandler requests = new RequestHandler(parts, () -> announced.add("status"));
         Verified<Request> request = request(0, 1, 1);
         requests.onRequest(request);
         requests.onRequest(request(0, 1, RequestId.QUESTION));

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
-import dev.quorate.core.ConfigAndKeys;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Limit;
-import dev.quorate.core.Protocol;
 import dev.quorate.core.RejectionReason;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.Unsigned;
@@ -67,34 +65,12 @@ class RequestHandlerTest extends TestParts {
 
     // --- repetitions
 
-    @ParameterizedTest
-    @CsvSource({"true, 1", "false, 0"})
-    void aRepeatedRequestDrawsAStatusOnlyWithFastReads(boolean fastReads, int statuses) {
-        use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL, fastReads), InstantLinks.pbft());
+    @Test
+    void aRepeatedRequestDrawsAStatus() {
         schedule(batch(1));
         finish(1);
 
-        assertThat(receive(request(0, 1, 1)).sent(Status.class)).hasSize(statuses);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"never, 0", "in the pool, 1", "as a reservation, 1", "in the service, 1"})
-    void thePrimaryRepliesItselfToARequestThatWasRepeated(String repeated, int replies) {
-        parts.synchronizer.enter(new View(1));
-        schedule(batch(1));
-        finish(1);
-        receive(request(0, 1, 2));
-        if (repeated.equals("in the pool")) {
-            receive(request(0, 1, 2));
-        } else if (repeated.equals("as a reservation")) {
-            reserve(0, 1, 2, 1);
-        }
-        schedule(batch(2));
-        if (repeated.equals("in the service")) {
-            receive(request(0, 1, 2));
-        }
-
-        assertThat(answers(finish(2))).isEqualTo(replies);
+        assertThat(receive(request(0, 1, 1)).sent(Status.class)).hasSize(1);
     }
 
     @Test

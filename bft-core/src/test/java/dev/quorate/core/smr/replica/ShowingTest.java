@@ -57,8 +57,7 @@ class ShowingTest extends TestParts {
 
     private void arrive() {
         Request request = new Request(new RequestId(new ClientId(0), 1, 1), Bytes.wrap(new byte[20_000]));
-        new RequestHandler(parts, () -> {}, false)
-                .onRequest(keys.clientSealer(0).seal(request));
+        new RequestHandler(parts, () -> {}).onRequest(keys.clientSealer(0).seal(request));
     }
 
     private Step pass(int ticks) {

@@ -10,16 +10,15 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.replica.CommonParts;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** When replica 1, the primary of view 1, leaves a reply to the backups. */
+/** The replies of replica 1, the primary of view 1. */
 class PrimaryRepliesTest extends TestParts {
     private static final Result OK = Result.ok(Bytes.EMPTY);
 
@@ -35,40 +34,10 @@ class PrimaryRepliesTest extends TestParts {
     }
 
     @ParameterizedTest
-    @CsvSource({"PBFT, false, 0", "PBFT, true, 1", "MINBFT, false, 1"})
-    void onlyPbftWithoutFastReadsSparesReplies(Protocol protocol, boolean fastReads, int sent) {
-        use(ConfigAndKeys.of(protocol, 4, 1, SMALL, fastReads), new CommonParts());
-        assertThat(replies(2, OK)).hasSize(sent);
-    }
-
-    @Test
-    void aPrimaryWithoutBackupsReplies() {
-        ConfigAndKeys alone = ConfigAndKeys.pbft(1);
-        Replies replies = new Replies(
-                id(0),
-                alone.config(),
-                alone.replicaSealer(0),
-                parts.sessions,
-                new Uploads(id(0), alone.config().limits(), alone.replicaSealer(0), parts.effects),
-                new Readings(alone.config().limits()));
-        replies.executed(new RequestId(new ClientId(0), 1, 2), OK, View.ZERO);
-        assertThat(step().of(Effect.SendToClient.class)).hasSize(1);
-    }
-
-    @Test
-    void theRepliesThatBeginAndCloseASessionAreNeverSpared() {
-        assertThat(replies(1, OK)).hasSize(1);
-        assertThat(replies(2, Result.error(Result.Outcome.SESSION_EVICTED))).hasSize(1);
-    }
-
-    @Test
-    void thePrimaryRepliesForAClientsTimeoutAfterABackupWasDisconnected() {
-        parts.synchronizer.onDisconnected(id(3));
-        bare.passInterval(false);
-        repeat(100, parts.replies::onTick);
+    @EnumSource(Protocol.class)
+    void thePrimaryRepliesToEveryCall(Protocol protocol) {
+        use(ConfigAndKeys.of(protocol, 4, 1, SMALL), new CommonParts());
         assertThat(replies(2, OK)).hasSize(1);
-        parts.replies.onTick();
-        assertThat(replies(3, OK)).isEmpty();
     }
 
     @Test

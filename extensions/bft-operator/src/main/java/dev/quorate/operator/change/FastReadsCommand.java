@@ -13,10 +13,7 @@ import picocli.CommandLine.Spec;
 /** {@code fast-reads}: whether a cluster answers reads without ordering them. */
 @Command(
         name = "fast-reads",
-        description = {
-            "Show whether a running cluster answers reads without consensus, or turn that on or off.",
-            "With fast reads, all other calls wait for more replies (PBFT: 2f+1 instead of f+1)."
-        })
+        description = "Show whether a running cluster answers reads without consensus, or turn that on or off.")
 public final class FastReadsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -161,7 +161,7 @@ final class Attempt {
         }
     }
 
-    /** Liars never reply, so a call needs {@code f+1} correct replicas. The same is demanded for a timer. */
+    /** Liars never reply, so a call needs a quorum of correct replicas. A timer needs {@code f+1}. */
     private boolean isWorkDone() {
         return results == 2 || services.stream().filter(OverdueTimer::hasFired).count() > liars.size();
     }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 
 /**
  * Keeps renewals from outrunning a correct replica. Byzantine replicas can help the others to end one epoch after another without it, and
- * then withhold their own replies. In MinBFT, or with fast reads, clients need that replica's reply.
+ * then withhold their own replies. Clients wait for a quorum, so they need that replica's reply.
  *
  * <p>A <i>laggard</i> is a connected replica that has not shown the epoch's first state. The one that has just rejoined is none, so a
  * single Byzantine replica cannot both end the epochs and pose as their laggard. Once {@code n} epochs in a row have ended with a
@@ -59,8 +59,7 @@ public final class Laggards {
     }
 
     public int carryover() {
-        boolean needsAllReplies = config.usig().isPresent() || config.fastReads();
-        return needsAllReplies && exist() ? Math.min(epochs + 1, config.n() + MAX_DOUBLINGS - 1) : 0;
+        return exist() ? Math.min(epochs + 1, config.n() + MAX_DOUBLINGS - 1) : 0;
     }
 
     public void inherit(int epochsWithLaggard) {

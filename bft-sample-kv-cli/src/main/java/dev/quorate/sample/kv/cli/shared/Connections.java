@@ -4,6 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
+import dev.quorate.core.client.Failures;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Progress;
@@ -62,9 +63,10 @@ public final class Connections {
         }
     }
 
-    /** If replicas refuse the client, they have said why. */
+    /** If replicas refuse the client or disagree, the failure says so. */
     public static String noResult(Duration timeout, InvocationException failure) {
-        return "no result within " + Seconds.show(timeout) + ": too few replicas answer"
+        return "no result within " + Seconds.show(timeout) + ": "
+                + (Failures.isExplained(failure) ? failure.getMessage() : "too few replicas answer")
                 + (failure.getCause() instanceof ConfigException refusals ? " (" + refusals.getMessage() + ")" : "");
     }
 
