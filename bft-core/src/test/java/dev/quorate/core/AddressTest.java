@@ -29,7 +29,7 @@ class AddressTest {
     void noReplicaGetsAnotherSpellingOfATakenAddress(@TempDir Path path) throws IOException {
         List<String> addresses = List.of("[fd23::10]:1", "[fd23::11]:1", "[fd23::12]:1", "[fd23::13]:1");
         ClusterConfig config = ClusterFolder.create(
-                        path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.newest())
+                        path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.newest(0))
                 .config();
         ReplicaId moving = new ReplicaId(1);
 

@@ -90,8 +90,10 @@ class CardTest {
     @MethodSource("savedFiles")
     void aFingerprintSurvivesEditors(Function<String, byte[]> save) throws IOException {
         Path settings = Files.writeString(temporary.resolve("store.properties"), "#Comment\na=1\n");
-        Fingerprint fingerprint =
-                Founding.of(List.of(card)).allowNoFaultTolerance().write(temporary);
+        Fingerprint fingerprint = Founding.of(List.of(card))
+                .versions(Versions.newest(0))
+                .allowNoFaultTolerance()
+                .write(temporary);
         ClusterFolder folder = new ClusterFolder(temporary);
 
         for (Path file : List.of(settings, folder.configFile())) {

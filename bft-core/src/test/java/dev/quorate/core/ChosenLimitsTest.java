@@ -22,11 +22,11 @@ class ChosenLimitsTest {
         Limits none = first.limits().with(Limit.MAX_CALL_READS, 0);
 
         assertThat(first.withLimits(none)
-                        .withVersions(Versions.newest())
+                        .withVersions(Versions.newest(0))
                         .limits()
                         .get(Limit.MAX_CALL_READS))
                 .isEqualTo(first.withLimits(none.with(Limit.PIPELINE_DEPTH, 4))
-                        .withVersions(Versions.newest())
+                        .withVersions(Versions.newest(0))
                         .limits()
                         .get(Limit.MAX_CALL_READS));
     }
@@ -36,13 +36,13 @@ class ChosenLimitsTest {
     void aNewClusterKeepsALimitThatIsSetToItsPlainDefault(Limit limit) throws Exception {
         ClusterFolder.Choices choices = ClusterFolder.Choices.of(Protocol.PBFT)
                 .withLimits(Limits.defaults().with(limit, limit.defaultValue()));
-        Limits made = ClusterFolder.create(dir.resolve("a"), choices, FOUR, 1, Versions.newest())
+        Limits made = ClusterFolder.create(dir.resolve("a"), choices, FOUR, 1, Versions.newest(0))
                 .config()
                 .limits();
 
         assertThat(made.get(limit))
                 .isEqualTo(limit.defaultValue())
                 .isNotEqualTo(
-                        Limits.defaults().ofNewCluster(4, Versions.newest()).get(limit));
+                        Limits.defaults().ofNewCluster(4, Versions.newest(0)).get(limit));
     }
 }

@@ -70,6 +70,7 @@ class ClientNamesTest {
     void aRestoreLeavesNamesWithTheOldClients() throws IOException {
         ClusterConfig founded = Founding.of(
                         List.of(party("alpha").card(), party("beta").card()))
+                .versions(Versions.newest(0))
                 .allowNoFaultTolerance()
                 .config(temporary);
 
@@ -86,7 +87,9 @@ class ClientNamesTest {
     void aFounderNoticesThatTheAssemblerHasMovedItsName() throws IOException {
         Party alpha = party("alpha");
         Party beta = party("beta");
-        Founding founding = Founding.of(List.of(alpha.card(), beta.card())).allowNoFaultTolerance();
+        Founding founding = Founding.of(List.of(alpha.card(), beta.card()))
+                .versions(Versions.newest(0))
+                .allowNoFaultTolerance();
         ClusterConfig moved = ClusterConfig.parse(founding.config(temporary)
                 .toYaml()
                 .replace("    name: \"alpha\"\n", "")

@@ -24,7 +24,7 @@ class ClusterFolderTest {
 
     private ClusterFolder create(String... addresses) throws IOException {
         return ClusterFolder.create(
-                temporary.resolve("cluster"), PBFT.allowNoFaultTolerance(), List.of(addresses), 2, Versions.newest());
+                temporary.resolve("cluster"), PBFT.allowNoFaultTolerance(), List.of(addresses), 2, Versions.newest(0));
     }
 
     @Test
@@ -42,7 +42,7 @@ class ClusterFolderTest {
         Limits chosen = Limits.defaults().with(Limit.STRIPE_BYTES, 16_384).with(Limit.MAX_PAGE_ENTRIES, 7);
 
         ClusterFolder folder = ClusterFolder.create(
-                temporary, PBFT.withLimits(chosen), List.of("127.0.0.1:17000"), 1, Versions.newest());
+                temporary, PBFT.withLimits(chosen), List.of("127.0.0.1:17000"), 1, Versions.newest(0));
 
         assertThat(folder.config().limits().changed()).containsAllEntriesOf(chosen.changed());
     }
@@ -94,10 +94,10 @@ class ClusterFolderTest {
     void noToleranceIsGivenUpUnasked() {
         List<String> three = List.of("a:1", "b:1", "c:1");
 
-        assertThatThrownBy(() -> ClusterFolder.create(temporary, PBFT, three, 1, Versions.newest()))
+        assertThatThrownBy(() -> ClusterFolder.create(temporary, PBFT, three, 1, Versions.newest(0)))
                 .hasMessageContaining("allowNoFaultTolerance");
         assertThatThrownBy(() -> ClusterFolder.create(
-                        temporary, ClusterFolder.Choices.of(Protocol.MINBFT), three, 1, Versions.newest()))
+                        temporary, ClusterFolder.Choices.of(Protocol.MINBFT), three, 1, Versions.newest(0)))
                 .hasMessageContaining("withUsig");
         assertThat(temporary).isEmptyDirectory();
     }

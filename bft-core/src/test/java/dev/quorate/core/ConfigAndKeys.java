@@ -53,12 +53,12 @@ public final class ConfigAndKeys {
                 SignatureScheme.DEFAULT,
                 replicaInfos,
                 clientInfos,
-                limits.forNewCluster(Versions.newest()),
+                limits.forNewCluster(Versions.newest(0)),
                 fastReads,
                 usigs,
                 Administrators.NONE,
                 Epoch.FIRST,
-                Versions.newest()));
+                Versions.newest(0)));
     }
 
     public static ConfigAndKeys pbft(int replicas) {

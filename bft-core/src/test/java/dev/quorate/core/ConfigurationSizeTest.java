@@ -67,7 +67,7 @@ class ConfigurationSizeTest {
                         ClusterFolder.Choices.of(Protocol.PBFT),
                         List.of("localhost:1"),
                         4300,
-                        Versions.newest()))
+                        Versions.newest(0)))
                 .hasMessageContainingAll("4300 clients", "a new cluster");
         assertThat(directory).isEmptyDirectory();
     }
@@ -88,7 +88,10 @@ class ConfigurationSizeTest {
                     Optional.empty()));
         }
 
-        assertThatThrownBy(() -> Founding.of(cards).allowNoFaultTolerance().write(directory))
+        assertThatThrownBy(() -> Founding.of(cards)
+                        .versions(Versions.newest(0))
+                        .allowNoFaultTolerance()
+                        .write(directory))
                 .hasMessageContaining("2700 clients");
         assertThat(directory).isEmptyDirectory();
     }

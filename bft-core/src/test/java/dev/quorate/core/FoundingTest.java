@@ -39,6 +39,31 @@ class FoundingTest {
         folder = new ClusterFolder(beta.path());
     }
 
+    private static Founding founding(List<Card> cards) {
+        return Founding.of(cards).versions(Versions.newest(0));
+    }
+
+    @Test
+    void theVersionsHaveNoDefault() throws IOException {
+        assertThatThrownBy(() -> Founding.of(cards).write(temporary))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("versions(Versions.newest(service))");
+
+        ReplicatedService service = new MapService() {
+            @Override
+            protected byte[] execute(Operation operation, StateMap state) {
+                return new byte[0];
+            }
+
+            @Override
+            public int newestServiceVersion() {
+                return 2;
+            }
+        };
+        Founding.of(cards).versions(Versions.newest(service)).write(temporary);
+        assertThat(new ClusterFolder(temporary).config().versions().service()).isEqualTo(2);
+    }
+
     private Party party(String name, int port) throws IOException {
         return NewCard.named(name)
                 .replica(new Address("host", port))
@@ -51,23 +76,22 @@ class FoundingTest {
     @Test
     void theSameCardsGiveTheSameClusterInAnyOrder() throws IOException {
         cards.add(NewCard.named("aaa").client().create(temporary.resolve("aaa")).card());
-        ClusterConfig config = Founding.of(cards).config(temporary);
+        ClusterConfig config = founding(cards).config(temporary);
         Collections.reverse(cards);
         cards.add(beta.card());
 
-        assertThat(Founding.of(cards).config(beta.path())).isEqualTo(config);
+        assertThat(founding(cards).config(beta.path())).isEqualTo(config);
         assertThat(config.protocol()).isEqualTo(Protocol.MINBFT);
-        assertThat(config.versions()).isEqualTo(Versions.newest());
+        assertThat(config.versions()).isEqualTo(Versions.newest(0));
         assertThat(config.administrators().threshold()).isEqualTo(2);
         assertThat(config.clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, true, true, false);
         assertThat(beta.numbers(config)).isEqualTo(Map.of(Role.REPLICA, 1, Role.CLIENT, 1, Role.ADMIN, 1));
-        assertThat(Founding.of(cards).threshold(3).config(temporary).clusterId())
-                .isNotEqualTo(config.clusterId());
+        assertThat(founding(cards).threshold(3).config(temporary).clusterId()).isNotEqualTo(config.clusterId());
     }
 
     @Test
     void aPartyJoinsOnceAndKeepsItsCommandLineAfterChanges() throws IOException {
-        Fingerprint agreed = Founding.of(cards).write(beta.path());
+        Fingerprint agreed = founding(cards).write(beta.path());
         assertThatThrownBy(folder::ownReplica).hasMessageContaining("has not joined");
 
         beta.join(Fingerprint.parse(agreed.toString().toUpperCase(Locale.ROOT).replace('-', ' ')));
@@ -89,7 +113,7 @@ class FoundingTest {
 
     @Test
     void aJoinThatWasInterruptedIsCompleted() throws IOException {
-        Fingerprint agreed = Founding.of(cards).write(beta.path());
+        Fingerprint agreed = founding(cards).write(beta.path());
         folder.markAsNew(1);
         Files.move(beta.unnumberedUsig(), folder.usigDirectory(1));
         Files.move(beta.unnumberedKey(Role.REPLICA), folder.replicaKey(1));
@@ -102,9 +126,9 @@ class FoundingTest {
 
     @Test
     void aCardJoinsOneClusterOnly() throws IOException {
-        beta.join(Founding.of(cards).write(beta.path()));
+        beta.join(founding(cards).write(beta.path()));
         Files.delete(folder.configFile());
-        Fingerprint other = Founding.of(cards).threshold(1).write(beta.path());
+        Fingerprint other = founding(cards).threshold(1).write(beta.path());
 
         assertThatThrownBy(() -> beta.join(other)).hasMessageContaining("another cluster");
     }
@@ -112,7 +136,7 @@ class FoundingTest {
     @Test
     void aPartyNoticesFilesThatDifferFromThoseOfTheOthers() throws IOException {
         Path settings = Files.writeString(beta.path().resolve("store.properties"), "quota=1\n");
-        Fingerprint agreed = Founding.of(cards).write(beta.path());
+        Fingerprint agreed = founding(cards).write(beta.path());
         String yaml = Files.readString(folder.configFile());
         String administrator = cards.get(0).keys().get(Role.ADMIN).encoded().toHex();
         String intruder =
@@ -141,7 +165,7 @@ class FoundingTest {
 
     @Test
     void aPartyNoticesThatAllWereSentAFileThatDiffersFromItsCard() throws IOException {
-        String yaml = Founding.of(cards).config(temporary).toYaml();
+        String yaml = founding(cards).config(temporary).toYaml();
         Card own = beta.card();
         Card forged = party("beta", 2).card();
         for (Role role : Role.values()) {
@@ -185,8 +209,7 @@ class FoundingTest {
         assertRefused(withUsig(delta, null), "different protocols");
         assertRefused(withUsig(delta, new Card.Usig(usigOf(delta), Map.of(), Bytes.EMPTY)), "delta: its USIG is");
         assertRefused(withUsig(delta, new Card.Usig(noKey, SETTINGS, Bytes.EMPTY)), "the card of delta");
-        assertThatThrownBy(() -> Founding.of(cards).threshold(4).config(temporary))
-                .hasMessageContaining("threshold");
+        assertThatThrownBy(() -> founding(cards).threshold(4).config(temporary)).hasMessageContaining("threshold");
     }
 
     @Test
@@ -200,8 +223,8 @@ class FoundingTest {
                     .card());
         }
 
-        assertThatThrownBy(() -> Founding.of(mostlyPlain).config(temporary)).hasMessageContaining("--threshold");
-        assertThat(Founding.of(mostlyPlain)
+        assertThatThrownBy(() -> founding(mostlyPlain).config(temporary)).hasMessageContaining("--threshold");
+        assertThat(founding(mostlyPlain)
                         .threshold(1)
                         .config(temporary)
                         .administrators()
@@ -216,14 +239,14 @@ class FoundingTest {
     private void assertRefused(Card added, String reason) {
         List<Card> all = new ArrayList<>(cards);
         all.add(added);
-        assertThatThrownBy(() -> Founding.of(all).config(temporary))
+        assertThatThrownBy(() -> founding(all).config(temporary))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(reason);
     }
 
     @Test
     void aReplicaThatHasRunIsNotMadeNewByAnEarlierCopyBesideItsKey() throws IOException {
-        Fingerprint agreed = Founding.of(cards).write(beta.path());
+        Fingerprint agreed = founding(cards).write(beta.path());
         byte[] key = Files.readAllBytes(beta.unnumberedKey(Role.REPLICA));
         beta.join(agreed);
         Files.delete(folder.firstStart(1));
@@ -240,16 +263,16 @@ class FoundingTest {
     void aConfigurationKeepsItsFingerprintWhenItIsWrittenAgain() throws IOException {
         String stateWithoutPosition = "epoch: {number: 0, begin: 0, state: \"" + "ff".repeat(32) + "\"}\n";
         ClusterConfig sent =
-                ClusterConfig.parse(Founding.of(cards).config(temporary).toYaml() + stateWithoutPosition);
+                ClusterConfig.parse(founding(cards).config(temporary).toYaml() + stateWithoutPosition);
 
         assertThat(ClusterConfig.parse(sent.toYaml()).fingerprint()).isEqualTo(sent.fingerprint());
     }
 
     @Test
     void aSmallClusterGetsFewerCheckpointsUnlessItsLimitsWereChosen() throws IOException {
-        Limits usual = Founding.of(cards).config(temporary).limits();
+        Limits usual = founding(cards).config(temporary).limits();
         Limits chosen =
-                Founding.of(cards).limits(Limits.defaults()).config(temporary).limits();
+                founding(cards).limits(Limits.defaults()).config(temporary).limits();
         assertThat(usual.get(Limit.CHECKPOINT_INTERVAL)).isEqualTo(128);
         assertThat(chosen.get(Limit.CHECKPOINT_INTERVAL)).isEqualTo(64);
     }

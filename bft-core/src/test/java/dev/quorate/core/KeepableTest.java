@@ -81,7 +81,7 @@ class KeepableTest {
     @DisplayName("An operation may be as large as an operation may be")
     void anOperationOfTheLargestSizeFits() {
         Limits limits = Limits.defaults().with(Limit.MAX_OPERATION_BYTES, Limit.MAX_OPERATION_BYTES.max());
-        assertThat(config(4, limits).limits()).isEqualTo(limits.forNewCluster(Versions.newest()));
+        assertThat(config(4, limits).limits()).isEqualTo(limits.forNewCluster(Versions.newest(0)));
         assertThat(limits.maxProposalBytes()).isBetween(64 << 20, ReplicaStore.MAX_RECORD_BYTES);
     }
 

@@ -27,7 +27,7 @@ class RevokedClientsTest {
 
     @Test
     void aRevokedIdIsNotGivenOutAgain() {
-        ClusterConfig config = afterRevocation(Versions.newest());
+        ClusterConfig config = afterRevocation(Versions.newest(0));
 
         assertThat(config.nextClientId()).isEqualTo(new ClientId(2));
         assertThatIllegalArgumentException()
@@ -42,7 +42,7 @@ class RevokedClientsTest {
 
     @Test
     void signersSeeAReadmissionAndAListThatShrinks() {
-        ClusterConfig config = afterRevocation(Versions.newest());
+        ClusterConfig config = afterRevocation(Versions.newest(0));
         ClusterConfig forgetful =
                 config.toBuilder().revokedClients(NumberRanges.NONE).build();
 

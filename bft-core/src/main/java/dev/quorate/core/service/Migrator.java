@@ -71,6 +71,6 @@ final class Migrator {
     }
 
     void requireCodeFor(int serviceVersion) {
-        new Versions(Versions.newestLevel(), serviceVersion).requireSupportedBy(service);
+        Versions.newest(serviceVersion).requireSupportedBy(service);
     }
 }

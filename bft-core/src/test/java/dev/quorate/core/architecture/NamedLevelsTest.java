@@ -21,7 +21,7 @@ class NamedLevelsTest {
 
     @Test
     void theSharedClusterRunsTheNewestLevel() {
-        assertThat(ConfigAndKeys.pbft(4).config().versions()).isEqualTo(Versions.newest());
+        assertThat(ConfigAndKeys.pbft(4).config().versions()).isEqualTo(Versions.newest(0));
     }
 
     @Test

@@ -13,7 +13,7 @@ import dev.quorate.crypto.Bytes;
 /** Seals and validates messages as the cluster of {@link WireFixture} does at one feature level. */
 record WireLevel(ConfigAndKeys cluster, ConfigAndKeys renewed) {
     static final WireLevel FIRST = at(Versions.FIRST);
-    static final WireLevel NEWEST = at(Versions.newest());
+    static final WireLevel NEWEST = at(Versions.newest(0));
 
     private static WireLevel at(Versions versions) {
         return new WireLevel(WireFixture.CLUSTER.at(versions), WireFixture.RENEWED.at(versions));

@@ -47,18 +47,17 @@ public final class CounterExample {
         PrivateKey clientKey = scheme.generate(random);
         ClientInfo admitted = new ClientInfo(new ClientId(0), scheme.publicKey(clientKey));
         ClusterConfig cluster = new ClusterConfig(
-                        ClusterConfig.newClusterId(random),
-                        Protocol.PBFT,
-                        scheme.name(),
-                        members,
-                        List.of(admitted),
-                        Limits.defaults(),
-                        false,
-                        Optional.empty(),
-                        Administrators.NONE,
-                        Epoch.FIRST,
-                        Versions.newest())
-                .withVersions(Versions.newest());
+                ClusterConfig.newClusterId(random),
+                Protocol.PBFT,
+                scheme.name(),
+                members,
+                List.of(admitted),
+                Limits.defaults(),
+                false,
+                Optional.empty(),
+                Administrators.NONE,
+                Epoch.FIRST,
+                Versions.newest(new Counter()));
         // end::cluster[]
 
         List<Replica> replicas = new ArrayList<>();

@@ -66,8 +66,8 @@ class EmbeddingGuideTest {
                         Optional.empty(),
                         Administrators.NONE,
                         Epoch.FIRST,
-                        Versions.newest())
-                .withVersions(Versions.newest());
+                        Versions.newest(0))
+                .withVersions(Versions.newest(0));
     }
 
     @Test

@@ -92,7 +92,8 @@ public final class Scenario {
                 builder.clients,
                 builder.limits,
                 false);
-        Members members = new Members(all.config().withVersions(builder.versions), all.replicas(), all.clients());
+        Members members =
+                new Members(all.config().withVersions(builder.firstVersions()), all.replicas(), all.clients());
         world = new World(
                 new Seed(builder.seed),
                 members,
@@ -406,7 +407,7 @@ public final class Scenario {
 
     /** Configures a scenario. */
     public static final class Builder {
-        private Versions versions = Versions.newest();
+        private Optional<Versions> versions = Optional.empty();
         private final Protocol protocol;
         private final int replicas;
         private final Set<Integer> played = new TreeSet<>();
@@ -421,6 +422,7 @@ public final class Scenario {
         private CoreFactory cores = CoreFactory.PRODUCTION;
         private final Map<Integer, UsigDurability> usigs = new TreeMap<>();
         private Supplier<? extends ReplicatedService> services = SimService::new;
+        private boolean hasOwnService;
         private Duration longestSnapshot = Duration.ZERO;
         private boolean starting = true;
 
@@ -463,15 +465,21 @@ public final class Scenario {
             return this;
         }
 
-        /** Sets the initial versions; the newest feature level by default. */
+        /** Sets the initial versions; by default the newest feature level, and the newest version of your {@link #service}. */
         public Builder versions(Versions first) {
-            versions = first;
+            versions = Optional.of(first);
             return this;
+        }
+
+        /** The registers begin where a scenario can raise their version. */
+        private Versions firstVersions() {
+            return versions.orElseGet(() -> hasOwnService ? Versions.newest(services.get()) : Versions.newest(0));
         }
 
         /** Replaces the registers with another service. */
         public Builder service(Supplier<? extends ReplicatedService> factory) {
             services = factory;
+            hasOwnService = true;
             return this;
         }
 

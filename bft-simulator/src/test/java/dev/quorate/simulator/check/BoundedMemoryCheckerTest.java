@@ -150,8 +150,8 @@ class BoundedMemoryCheckerTest {
                         Optional.empty(),
                         Administrators.NONE,
                         Epoch.FIRST,
-                        Versions.newest())
-                .withVersions(Versions.newest());
+                        Versions.newest(0))
+                .withVersions(Versions.newest(0));
     }
 
     private static PublicKey newKey() throws InvalidKeyException {

@@ -223,7 +223,7 @@ final class SwarmTest {
     @Test
     void aUsersServiceRunsUnchangedAtTheNewestLevel() {
         for (RunPlan plan : plans(Simulation.of(SimService::new, SimService::randomOperation))) {
-            assertThat(plan.versions()).isEqualTo(Versions.newest());
+            assertThat(plan.versions()).isEqualTo(Versions.newest(0));
             assertThat(plan.service()).isEqualTo(ServicePlan.PLAIN);
             assertThat(plan.limits().changed())
                     .doesNotContainKeys(Limit.MAX_RESULT_BYTES, Limit.KEPT_RESULT_BYTES, Limit.MAX_PREDICTION_BYTES);

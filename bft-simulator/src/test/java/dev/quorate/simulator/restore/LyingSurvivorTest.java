@@ -293,7 +293,7 @@ class LyingSurvivorTest {
 
     private void atLevelWithMarkers() {
         scenario = Scenario.minbft(3)
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)
                 .played(0, 1, 2)
                 .start();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EpochScenariosTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private Scenario cluster = start(Versions.newest());
+    private Scenario cluster = start(Versions.newest(0));
 
     private static Scenario start(Versions versions) {
         return Scenario.pbft(4)

@@ -26,7 +26,7 @@ final class FailuresAddUpTest {
         int n = protocol == Protocol.PBFT ? 4 : 3;
         Scenario scenario = (protocol == Protocol.PBFT ? Scenario.pbft(n) : Scenario.minbft(n))
                 .played(1)
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .clients(2)
                 .faultyClients(1)
                 .limit(Limit.HISTORY_BYTES, Limits.defaults().get(Limit.HISTORY_BYTES))

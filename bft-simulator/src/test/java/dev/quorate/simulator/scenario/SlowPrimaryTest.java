@@ -81,7 +81,7 @@ final class SlowPrimaryTest {
     @ValueSource(booleans = {true, false})
     void aPrimaryThatForcesASlowSnapshotAfterEachCallIsReplaced(boolean withMarkers) {
         Scenario scenario = Scenario.pbft(4)
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .snapshotsTakeUpTo(Duration.ofSeconds(2))
                 .played(0)
                 .start();

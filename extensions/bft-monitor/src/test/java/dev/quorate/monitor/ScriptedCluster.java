@@ -34,7 +34,7 @@ final class ScriptedCluster implements BftClient {
 
     ScriptedCluster(Path folder) throws IOException {
         List<String> addresses = List.of("127.0.0.1:7000", "127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003");
-        config = ClusterFolder.create(folder, Choices.of(Protocol.PBFT), addresses, 1, Versions.newest())
+        config = ClusterFolder.create(folder, Choices.of(Protocol.PBFT), addresses, 1, Versions.newest(0))
                 .config();
         config.replicas().forEach(replica -> health.put(replica.id(), ReplicaHealth.READY));
     }

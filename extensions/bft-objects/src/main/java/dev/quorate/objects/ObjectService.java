@@ -126,7 +126,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * @throws dev.quorate.objects.UnfitException if these are the first rules, and do not set {@code keptFor}
      */
     public ObjectService withJournal(JournalRules rules) {
-        objects.recorder().rules().add(rules);
+        objects.add(rules);
         return this;
     }
 
@@ -134,7 +134,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * Declares which {@linkplain ReplicatedService#newestServiceVersion versions} this code can run; by default only 0. Objects
      * find the one in effect in {@link Agreed#serviceVersion}, mark what they add with
      * {@link dev.quorate.objects.evolution.SinceVersion}, and convert their state by implementing
-     * {@link dev.quorate.objects.evolution.Migrating}.
+     * {@link dev.quorate.objects.evolution.Migrating}. A service with a mark above {@code newest}, or with later
+     * {@link JournalRules}, is refused when it starts.
      */
     public ObjectService serviceVersions(int oldest, int newest) {
         objects.serviceVersions(oldest, newest);
@@ -212,7 +213,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * calls {@code values()} or {@code valueOf} of an enum with a later constant, unless it also calls
      * {@link Agreed#serviceVersion}. It cannot see what else methods, constructors and converters do, nor a change of
      * {@code throws}, {@link ReadOnly} or {@link Guarded}, nor a {@code SinceVersion} that was removed too early: test with both
-     * versions. It logs a warning if an addition needs a version that {@link #serviceVersions} does not declare.
+     * versions.
      *
      * @param earlier the {@link #description} of the earlier code
      * @param serviceVersion the service version in effect during the upgrade
@@ -225,7 +226,6 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
                     "this code cannot run service version " + serviceVersion + ": see serviceVersions");
         }
         objects.description().requireSideBySideWith(earlier, serviceVersion);
-        objects.description().warnOfMarksBeyond(newestServiceVersion());
     }
 
     @Override

@@ -123,6 +123,8 @@ public final class OperatorCommand extends RootCommand {
 
     private static IFactory knowing(Supplier<? extends ReplicatedService> service) {
         Map<Class<?>, Supplier<?>> makers = Map.of(
+                InitCommand.class, () -> new InitCommand(service),
+                FoundCommand.class, () -> new FoundCommand(service),
                 ReplicaCommand.class, () -> new ReplicaCommand(service),
                 RecoverCommand.class, () -> new RecoverCommand(service),
                 RestoreCommand.class, () -> new RestoreCommand(service),

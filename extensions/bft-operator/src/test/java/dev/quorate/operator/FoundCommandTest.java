@@ -95,7 +95,7 @@ class FoundCommandTest {
         terminal.expect(0, "init", at("old"), "--level", "8");
 
         ClusterFolder folder = new ClusterFolder(temporary.resolve("new"));
-        assertThat(folder.config().versions()).isEqualTo(Versions.newest());
+        assertThat(folder.config().versions()).isEqualTo(Versions.newest(0));
         assertThat(folder.config().clients()).extracting(ClientInfo::mayBackUp).containsExactly(true, false);
         assertThat(new ClusterFolder(temporary.resolve("old")).config().versions())
                 .isEqualTo(new Versions(8, 0));

@@ -13,6 +13,7 @@ import dev.quorate.core.NewCard;
 import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.Ports;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
@@ -36,12 +37,16 @@ class FoundingInAProgramTest {
     }
 
     /** At the coordinator. Writes cluster.yaml. */
-    static Fingerprint found(Path home, List<Path> cardFiles) throws IOException {
+    static Fingerprint found(Path home, List<Path> cardFiles, ReplicatedService service) throws IOException {
         List<Card> cards = new ArrayList<>();
         for (Path file : cardFiles) {
             cards.add(Card.load(file));
         }
-        return Founding.of(cards).mapOnDisk(true).allowNoFaultTolerance().write(home);
+        return Founding.of(cards)
+                .versions(Versions.newest(service))
+                .mapOnDisk(true)
+                .allowNoFaultTolerance()
+                .write(home);
     }
 
     /** At each party, once it has cluster.yaml. */
@@ -53,7 +58,7 @@ class FoundingInAProgramTest {
     @Test
     void twoPartiesFoundAClusterAndUseIt(@TempDir Path alpha, @TempDir Path beta) throws Exception {
         List<Path> cards = List.of(makeCard(alpha, "alpha", Ports.address()), makeCard(beta, "beta", Ports.address()));
-        String agreed = found(alpha, cards).toString();
+        String agreed = found(alpha, cards, new Nothing()).toString();
         ClusterFolder folder = new ClusterFolder(beta);
         Files.copy(new ClusterFolder(alpha).configFile(), folder.configFile());
         ClusterConfig patient = folder.config().withLimits(Patience.limits());

@@ -37,7 +37,7 @@ class RecoverCommandTest {
     private TestClusterBuilder cluster(Protocol protocol, int flaw) {
         return TestCluster.of(() -> new Notebook(flaw))
                 .protocol(protocol)
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .clients(2)
                 .administrators(2)
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)

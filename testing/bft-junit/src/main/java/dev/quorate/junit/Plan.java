@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 record Plan(
         Supplier<? extends ReplicatedService> service,
         Choices choices,
-        Versions versions,
+        Optional<Versions> versions,
         int replicas,
         int clients,
         List<String> clientNames,

@@ -64,11 +64,11 @@ final class Replicas {
     private volatile Supplier<? extends ReplicatedService> version;
     private volatile Duration clocksAhead = Duration.ZERO;
 
-    Replicas(ClusterFiles clusterFiles, Plan plan, Halts halts) {
+    Replicas(ClusterFiles clusterFiles, Plan plan, Services services, Halts halts) {
         this.clusterFiles = clusterFiles;
         this.halts = halts;
         this.options = plan.options();
-        this.version = plan.service();
+        this.version = services;
         // A call whose results differ would otherwise wait for its timeout.
         this.splitWatch = TIMER.scheduleWithFixedDelay(this::lookForSplit, 1, 1, TimeUnit.SECONDS);
     }

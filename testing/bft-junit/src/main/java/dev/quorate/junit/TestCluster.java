@@ -312,10 +312,11 @@ public final class TestCluster
     }
 
     void open() {
-        ClusterFiles clusterFiles = ClusterFiles.open(plan);
+        Services services = new Services(plan.service());
+        ClusterFiles clusterFiles = ClusterFiles.open(plan, services::newestVersions);
         Clients clients = new Clients(clusterFiles, plan.choices().limits().get(Limit.CLIENT_TIMEOUT));
         Halts halts = new Halts(clients::closeAll);
-        parts = new Parts(clusterFiles, clients, halts, new Replicas(clusterFiles, plan, halts));
+        parts = new Parts(clusterFiles, clients, halts, new Replicas(clusterFiles, plan, services, halts));
         try {
             if (plan.startsReplicas()) {
                 startAll();

@@ -23,7 +23,7 @@ public final class TestClusterBuilder {
             .withUsig("ed25519", Map.of("counter", "log"))
             .withLimits(Limits.defaults().with(Limit.CLIENT_TIMEOUT, (int) Replicas.LONGEST_WAIT.toMillis()));
     private Optional<Integer> replicas = Optional.empty();
-    private Versions versions = Versions.newest();
+    private Optional<Versions> versions = Optional.empty();
     private int clients = 4;
     private List<String> clientNames = List.of();
     private int administrators = 1;
@@ -85,9 +85,9 @@ public final class TestClusterBuilder {
         return choices(old -> old.withFastReads(allowed));
     }
 
-    /** Sets the feature level and the service version at which a new cluster starts. Default: the newest level, and version 0. */
+    /** Sets the feature level and the service version at which a new cluster starts. Default: the newest of both. */
     public TestClusterBuilder versions(Versions first) {
-        versions = Objects.requireNonNull(first);
+        versions = Optional.of(first);
         return this;
     }
 

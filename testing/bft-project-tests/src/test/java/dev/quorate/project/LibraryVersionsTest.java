@@ -199,7 +199,7 @@ class LibraryVersionsTest {
                 ClusterFolder.Choices.of(Protocol.PBFT).withLimits(Patience.limits()),
                 List.of(Ports.address()),
                 1,
-                Versions.newest());
+                Versions.newest(0));
         List<String> all = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
         all.addAll(List.of(options));
         String jars = classPath.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));

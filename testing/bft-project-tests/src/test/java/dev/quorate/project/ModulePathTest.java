@@ -53,7 +53,7 @@ class ModulePathTest {
                 dev.quorate.core.HostNames.cacheBriefly();
                 ClusterFolder.Choices choices = ClusterFolder.Choices.of(Protocol.PBFT)
                         .withLimits(Limits.defaults().with(Limit.CLIENT_TIMEOUT, 120_000));
-                ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), choices, List.of(args[1]), 1, Versions.newest());
+                ClusterFolder folder = ClusterFolder.create(Path.of(args[0]), choices, List.of(args[1]), 1, Versions.newest(0));
                 try (ReplicaEndpoint endpoint = ReplicaEndpoint.start(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[2])));
                         Replica replica = folder.start(0, ObjectService.of(Seats.class, SeatPlan::new));
                         BftClient client = folder.connect(0)) {

@@ -32,7 +32,7 @@ record Scrape(String replica, String gateway) {
                 Choices.of(Protocol.PBFT),
                 List.of("127.0.0.1:" + Ports.next()),
                 1,
-                Versions.newest());
+                Versions.newest(0));
         InetSocketAddress http = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         ReplicatedService service = new Counter();
 

@@ -360,7 +360,7 @@ class EarlierReleasesTest {
         Cli.Ended ended = Cli.run(restore.toArray(String[]::new));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
 
-        assertThat(restored.config().versions()).isEqualTo(Versions.newest());
+        assertThat(restored.config().versions()).isEqualTo(Versions.newest(0));
         start(restored);
         try (KvClient kv = connect(restored)) {
             requireAllThatWasWritten(kv);

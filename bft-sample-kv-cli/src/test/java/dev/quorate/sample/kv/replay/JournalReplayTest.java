@@ -51,7 +51,7 @@ class JournalReplayTest {
         return TestCluster.of(() -> Bank.service(false))
                 .replicas(1)
                 .clientNames("acme")
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .open();
     }
 

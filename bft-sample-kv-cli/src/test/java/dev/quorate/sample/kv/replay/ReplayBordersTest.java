@@ -151,7 +151,7 @@ class ReplayBordersTest {
 
     @BeforeEach
     void start() throws Exception {
-        start(Versions.newest(), "backup");
+        start(Versions.newest(0), "backup");
     }
 
     private void start(Versions versions, String backupName) throws Exception {

@@ -81,7 +81,7 @@ class ReplayProcessesTest {
     void timersRandomnessAndAMigrationReplayToTheSameState(Protocol protocol) throws Exception {
         try (TestCluster files = TestCluster.of(() -> Bank.service(false))
                 .protocol(protocol)
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .manualStart()
                 .open()) {
             for (int id = 0; id < files.config().n(); id++) {

@@ -48,7 +48,7 @@ class ToolboxReplayTest {
         try (TestCluster cluster = TestCluster.of(ToolboxReplayTest::service)
                 .replicas(1)
                 .clientNames("shop", "worker")
-                .versions(Versions.newest())
+                .versions(Versions.newest(0))
                 .open()) {
             Production production = new Production(cluster.folder(), cluster.client(0));
             production.bank().reward("ann", LEASE);

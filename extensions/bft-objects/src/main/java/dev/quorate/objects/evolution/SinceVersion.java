@@ -24,7 +24,7 @@ import java.lang.annotation.Target;
  *       their versions on.
  * </ul>
  *
- * <p>Keep the annotations in types permanently, because they determine how calls are encoded.
+ * <p>A service is refused unless its {@code serviceVersions} reach every mark. Keep the annotations in types permanently, because they determine how calls are encoded.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One version of a service in words, and whether it can follow another. A replica's start and a user's test make the same checks.
@@ -100,14 +101,21 @@ public final class Description {
         }
     }
 
-    /** Only a warning, because a service may ship an addition before it offers the version. */
-    public void warnOfMarksBeyond(int newest) {
+    /** Throws an {@link UnfitException} if something is marked for a version above {@code newest}, since it could never take effect. */
+    void requireNoMarkAbove(int newest) {
         List<String> reachable = lines(newest);
-        lines(Version.NEWEST).stream()
+        Stream<String> additions = lines(Version.NEWEST).stream()
                 .filter(line -> !reachable.contains(line))
-                .findFirst()
-                .ifPresent(line -> Warnings.logOnce(shortened(line, reachable) + ": this needs a service version above "
-                        + newest + ", so it cannot take effect. Declare that version with serviceVersions"));
+                .map(line -> shortened(line, reachable));
+        // The lines omit exceptions.
+        Stream<String> throwers = objects.values().stream()
+                .flatMap(object -> object.signatures().stream())
+                .filter(signature -> !signature.in(newest).equals(signature))
+                .map(signature -> "an exception of " + signature.name());
+        Stream.concat(additions, throwers).findFirst().ifPresent(marked -> {
+            throw new UnfitException(marked + ": this is marked for a service version above " + newest
+                    + ", so it could never take effect. Declare that version with serviceVersions");
+        });
     }
 
     /** A line's name, and the place where it departs from the other version's line of that name. The whole line if that is no shorter. */

@@ -27,6 +27,7 @@ import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
+import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.table.Bridge;
 import dev.quorate.objects.table.Layout;
@@ -77,6 +78,7 @@ public final class HostedObjects {
 
     private int oldestVersion;
     private int newestVersion;
+    private volatile boolean areMarksChecked;
     private boolean isMapInUse;
     /** The methods that have returned in a simulation; null outside of one. */
     private Set<String> succeeded;
@@ -114,6 +116,12 @@ public final class HostedObjects {
         HostedObject hosted = new HostedObject(type, object, tables, this::onFieldChanged);
         objects.put(hosted.name(), hosted);
         serve(hosted);
+        areMarksChecked = false;
+    }
+
+    public void add(JournalRules rules) {
+        recorder.rules().add(rules);
+        areMarksChecked = false;
     }
 
     private void serve(HostedObject object) {
@@ -333,13 +341,19 @@ public final class HostedObjects {
         }
         oldestVersion = oldest;
         newestVersion = newest;
+        areMarksChecked = false;
     }
 
     public int oldestVersion() {
         return oldestVersion;
     }
 
+    /** Every host asks this before it runs the service, through any wrapper, and only then are the declarations complete. */
     public int newestVersion() {
+        if (!areMarksChecked) {
+            description().requireNoMarkAbove(newestVersion);
+            areMarksChecked = true;
+        }
         return newestVersion;
     }
 

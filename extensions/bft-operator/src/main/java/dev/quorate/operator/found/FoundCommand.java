@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Founding;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.storage.StateEngineProvider;
 import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateFiles;
@@ -20,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "found",
         description = {
             "Create a cluster's configuration from the parties' cards, and show the cluster fingerprint.",
-            "This needs no private key. The same cards and options give the same fingerprint on every machine."
+            "This needs no private key. The same program, cards and options give the same fingerprint on every machine."
         })
 public class FoundCommand implements Callable<Integer> {
     @Spec
@@ -64,6 +67,18 @@ public class FoundCommand implements Callable<Integer> {
     @Mixin
     private ForceOption force;
 
+    private final Optional<Supplier<? extends ReplicatedService>> service;
+
+    /** For a program that has no service, or is a {@link Program} with one. */
+    public FoundCommand() {
+        this.service = Optional.empty();
+    }
+
+    /** @param service creates the service, whose newest version the cluster gets */
+    public FoundCommand(Supplier<? extends ReplicatedService> service) {
+        this.service = Optional.of(service);
+    }
+
     @Override
     public Integer call() throws IOException {
         requireOwnOptions();
@@ -76,7 +91,7 @@ public class FoundCommand implements Callable<Integer> {
         Founding founding = Founding.of(cards)
                 .fastReads(options.fastReads())
                 .mapOnDisk(hasRocksDb)
-                .versions(options.versions());
+                .versions(options.versions(spec, service, path));
         if (threshold != null) {
             founding.threshold(threshold);
         }

@@ -74,7 +74,7 @@ class ChangePreflightTest {
                 .mapToObj(port -> "127.0.0.1:" + port)
                 .toList();
         return ClusterChange.of(ClusterFolder.create(
-                        temporary.resolve("cluster"), UsigChoice.forDemo(protocol), addresses, 1, Versions.newest())
+                        temporary.resolve("cluster"), UsigChoice.forDemo(protocol), addresses, 1, Versions.newest(0))
                 .config());
     }
 

@@ -98,7 +98,7 @@ class StatusTableTest {
 
     @Test
     void differentVersionsOfJavaAreNamedIfCallsHaveABudget() throws InvalidKeyException {
-        ClusterConfig withBudget = cluster().withVersions(Versions.newest());
+        ClusterConfig withBudget = cluster().withVersions(Versions.newest(0));
         Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
         answers.put(new ReplicaId(0), onJava(17, 0));
         answers.put(new ReplicaId(1), onJava(17, 1));

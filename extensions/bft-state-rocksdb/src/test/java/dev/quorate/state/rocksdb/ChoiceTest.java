@@ -79,12 +79,12 @@ class ChoiceTest {
 
     @Test
     void aNewClusterHasSpaceForMoreOutcomesOnDisk() throws Exception {
-        assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest())).isEqualTo(2048);
-        assertThat(keyedCallMib("chosen", Limits.defaults().with(Limit.KEYED_CALL_MIB, 256), Versions.newest()))
+        assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest(0))).isEqualTo(2048);
+        assertThat(keyedCallMib("chosen", Limits.defaults().with(Limit.KEYED_CALL_MIB, 256), Versions.newest(0)))
                 .isEqualTo(256);
         System.setProperty("quorate.rocksdb", "false");
         try {
-            assertThat(keyedCallMib("heap", Limits.defaults(), Versions.newest()))
+            assertThat(keyedCallMib("heap", Limits.defaults(), Versions.newest(0)))
                     .isEqualTo(256);
         } finally {
             System.clearProperty("quorate.rocksdb");

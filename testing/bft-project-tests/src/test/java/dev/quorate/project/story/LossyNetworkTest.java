@@ -62,7 +62,7 @@ class LossyNetworkTest {
                         .withLimits(Patience.limits()),
                 addresses,
                 1,
-                Versions.newest());
+                Versions.newest(0));
         List<Process> replicas = new ArrayList<>();
         for (int id = 0; id < n; id++) {
             Machine site = addMachine("replica-" + id);

@@ -76,6 +76,6 @@ public record Deployment(
 
     /** These limits, with the changes that a new cluster file has. */
     Limits limits(Limits base) {
-        return base.with(Limit.STRIPE_BYTES, stripeBytes).ofNewCluster(replicas, Versions.newest());
+        return base.with(Limit.STRIPE_BYTES, stripeBytes).ofNewCluster(replicas, Versions.newest(0));
     }
 }

@@ -133,7 +133,7 @@ final class Testbed {
                 SimulatedSignatures.NAME,
                 setting.replicas(),
                 workload.clients() + FAULTY_CLIENTS,
-                workload.limits().apply(setting.limits()).ofNewCluster(setting.replicas(), Versions.newest()),
+                workload.limits().apply(setting.limits()).ofNewCluster(setting.replicas(), Versions.newest(0)),
                 workload.calls() == Workload.Calls.FAST_READS || workload.calls() == Workload.Calls.ORDERED_READS);
     }
 

@@ -52,7 +52,7 @@ final class CampaignPlansTest {
     @Test
     void mostRunsBeginAtTheNewestLevelOnAMap() {
         assertThat(PLANS.stream()
-                        .filter(plan -> plan.versions().equals(Versions.newest())
+                        .filter(plan -> plan.versions().equals(Versions.newest(0))
                                 && plan.service().map().isPresent())
                         .count())
                 .isGreaterThan(PLANS.size() / 2);
