@@ -182,7 +182,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reports a timer whose handler failed in the past hour"
-          description: "Its log names the key. The timer is retried until you fix the handler or cancel it. Below level 8, set it again."
+          description: "Its log names the key. The timer is retried until you fix the handler or cancel it."
 
       - alert: QuorateTimersPaused
         expr: max by (job, instance) (quorate_timers_paused) == 1

@@ -23,9 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -48,9 +46,6 @@ final class ClusterConfigYaml {
     private static final int MAX_DEPTH = 8;
     /** Longer than any tag that the parser knows. */
     private static final int MAX_TAG_CHARS = 100;
-
-    /** A line that is empty or a comment, or a limit, as group 1, with the comment that follows it. */
-    private static final Pattern COMMENT = Pattern.compile("(?m)^(?:(?:#.*)?\\n|(  \\w+: \\d+)  #.*)");
 
     private static final String REVOKED = "revokedClients";
     private static final String RECOVERIES = "recoveries";
@@ -98,31 +93,15 @@ final class ClusterConfigYaml {
         }
     }
 
-    static ClusterConfig parse(String text, String where) {
-        return judged(where, () -> new ClusterConfigYaml(where).read(text));
-    }
-
     /** Replicas parse signed texts, so an exception that no rule expects must be a verdict, too. */
-    private static <T> T judged(String where, Supplier<T> parsing) {
+    static ClusterConfig parse(String text, String where) {
         try {
-            return parsing.get();
+            return new ClusterConfigYaml(where).read(text);
         } catch (ConfigException | IllegalArgumentException e) {
             throw e;
         } catch (RuntimeException e) {
             throw new ConfigException(where + " is not a valid configuration: " + e, e);
         }
-    }
-
-    /** The settings that say where a configuration belongs. They keep their form at every level. */
-    record Heading(Bytes clusterId, Versions versions, Epoch epoch) {}
-
-    /** Reads only the heading, because the rest may follow the rules of a later release. */
-    static Heading heading(String text, String where) {
-        ClusterConfigYaml yaml = new ClusterConfigYaml(where);
-        return judged(where, () -> {
-            Map<?, ?> root = yaml.open(text);
-            return new Heading(yaml.hex(root, "clusterId", "the document"), yaml.versions, yaml.epoch(root));
-        });
     }
 
     /** Parses the document, and reads its versions. */
@@ -435,35 +414,8 @@ final class ClusterConfigYaml {
         return new ConfigException(where + ": " + message);
     }
 
-    /** The text without comments and empty lines. It is printable ASCII that every YAML parser reads alike, and must never change. */
-    static String canonical(ClusterConfig config) {
-        return COMMENT.matcher(write(config)).replaceAll("$1");
-    }
-
-    /**
-     * The text with the comments of release 1.0. Administrators sign it below level 8, so it must never change. Before you reword a
-     * comment or a {@link Limit#meaning}, keep its present wording here.
-     */
-    static String withEarlierComments(ClusterConfig config) {
-        return write(config, ": take the # away to change it.", limit -> switch (limit) {
-            case CHECKPOINT_INTERVAL -> "K: a checkpoint after every K batches";
-            case WINDOW -> "L: batches ordered beyond the last stable checkpoint; a multiple of K";
-            case PIPELINE_DEPTH -> "P: batches proposed and not yet committed";
-            case SESSIONS_PER_CLIENT -> "S_c: the least recently used is evicted";
-            case REQUESTS_PER_SESSION -> "W_c: outstanding requests, replies kept";
-            case VIEW_TIMEOUT -> "how long a primary may be silent at first; its tenure lasts three times that";
-            default -> limit.meaning();
-        });
-    }
-
+    /** Without its comments, this is the {@link CanonicalText}. */
     static String write(ClusterConfig config) {
-        return write(
-                config,
-                ".\n# Change them with the command 'limits set'. After the first reconfiguration, a replica refuses to start with edited limits.",
-                Limit::meaning);
-    }
-
-    private static String write(ClusterConfig config, String howToChangeLimits, Function<Limit, String> meaning) {
         boolean isFormatLast = config.epoch().isFirst() || config.versions().has(Versions.Feature.REQUIRED_LAST_KEY);
         String format = "format: " + FORMAT + "\n";
         StringBuilder out = new StringBuilder();
@@ -516,8 +468,9 @@ final class ClusterConfigYaml {
         }
         out.append(administrators(config.administrators())).append(epoch(config.epoch()));
         out.append(recoveries(config.recoveries()));
-        out.append("\n# Limits and periods, the same for all members. A line that starts with # shows a default")
-                .append(howToChangeLimits)
+        out.append("\n# Limits and periods, the same for all members. A line that starts with # shows a default.")
+                .append(
+                        "\n# Change them with the command 'limits set'. After the first reconfiguration, a replica refuses to start with edited limits.")
                 .append("\nlimits:\n");
         for (Limit limit : Limit.values()) {
             if (!Limits.existsAt(limit, config.versions())) {
@@ -531,7 +484,7 @@ final class ClusterConfigYaml {
                     .append("  # ")
                     .append(limit.unit())
                     .append("; ")
-                    .append(meaning.apply(limit))
+                    .append(limit.meaning())
                     .append('\n');
         }
         if (isFormatLast) {

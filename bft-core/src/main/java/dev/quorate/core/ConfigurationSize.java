@@ -22,7 +22,7 @@ final class ConfigurationSize {
     }
 
     private static Bytes text(ClusterConfig current, ClusterConfig next, int maxBytes, String purpose) {
-        Bytes text = SignedChange.textOf(current, next);
+        Bytes text = CanonicalText.of(current, next);
         if (text.length() > maxBytes) {
             throw new ConfigException("with " + next.clients().size() + " clients, the configuration takes "
                     + text.length() + " bytes, but the limit for " + purpose + " is " + maxBytes

@@ -231,7 +231,7 @@ public final class Decision {
 
     /** See {@link SignedChange#requireCanonical(ClusterConfig)}. For internal use only. */
     public void requireCanonical(ClusterConfig inForce) {
-        SignedChange.requireCanonical(configuration, inForce);
+        CanonicalText.require(configuration, inForce);
     }
 
     /** Whether it is in version 2. */

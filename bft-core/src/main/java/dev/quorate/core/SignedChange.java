@@ -143,7 +143,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
 
     /**
      * Returns whether only a later release can judge this reconfiguration: the administrators have signed it for this cluster and
-     * epoch, and it raises the level by one, beyond those of this release. For internal use only.
+     * epoch, its text may be canonical, and it raises the level by one, beyond those of this release. For internal use only.
      */
     public boolean needsLaterRelease(ClusterConfig inForce) {
         Versions raised =
@@ -153,13 +153,8 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         }
         try {
             requireSignatures(inForce);
-            ClusterConfigYaml.Heading next = ClusterConfigYaml.heading(
-                    new String(configuration.unsafeArray(), StandardCharsets.UTF_8), "the next configuration");
-            return next.versions().equals(raised)
-                    && next.clusterId().equals(inForce.clusterId())
-                    && next.epoch().number() == inForce.epoch().number() + 1
-                    && !next.epoch().hasBegun();
-        } catch (IllegalArgumentException | ConfigException e) {
+            return CanonicalText.mayLeadTo(raised, configuration, inForce);
+        } catch (IllegalArgumentException e) {
             return false; // Every release refuses it.
         }
     }
@@ -178,8 +173,7 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         ClusterConfig next = NextConfigurations.parse(configuration);
         ClusterChange.requireSuccessor(inForce, next);
         Excerpt.requireTrue(inForce, next, configuration);
-        if (next.versions().has(Versions.Feature.CANONICAL_CHANGES)
-                && !next.versions().isOfLaterRelease()) {
+        if (next.versions().has(Versions.Feature.CANONICAL_CHANGES)) {
             requireCanonical(inForce); // A text that two parsers read differently is then refused with both.
         }
         Recoveries expected = ClusterChange.recoveriesAfter(inForce, next.versions());
@@ -312,30 +306,11 @@ public record SignedChange(Bytes configuration, NavigableMap<Integer, Bytes> sig
         }
     }
 
-    /** Returns the text that administrators sign to go from {@code current} to {@code next}. */
-    static Bytes textOf(ClusterConfig current, ClusterConfig next) {
-        return next.versions().has(Versions.Feature.CANONICAL_CHANGES)
-                ? canonicalText(current, next)
-                : Excerpt.quotable(current, next, ClusterConfigYaml.withEarlierComments(next));
-    }
-
-    private static Bytes canonicalText(ClusterConfig current, ClusterConfig next) {
-        return Excerpt.quotable(current, next, ClusterConfigYaml.canonical(next));
-    }
-
     /**
      * Throws a {@link ConfigException} unless the configuration in this reconfiguration has a text that
      * Quorate writes. What a signer is shown then cannot depend on a parser. For internal use only.
      */
     public void requireCanonical(ClusterConfig inForce) {
-        requireCanonical(configuration, inForce);
-    }
-
-    static void requireCanonical(Bytes text, ClusterConfig inForce) {
-        ClusterConfig next = NextConfigurations.parse(text);
-        if (!text.equals(textOf(inForce, next)) && !text.equals(canonicalText(inForce, next))) {
-            throw new ConfigException(
-                    "the configuration's text was edited, or written by another program: make the change anew");
-        }
+        CanonicalText.require(configuration, inForce);
     }
 }

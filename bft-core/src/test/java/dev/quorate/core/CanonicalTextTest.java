@@ -56,7 +56,7 @@ class CanonicalTextTest {
     }
 
     private static String text(ClusterConfig inForce) {
-        return new String(SignedChange.textOf(inForce, next(inForce)).toArray(), UTF_8);
+        return new String(CanonicalText.of(inForce, next(inForce)).toArray(), UTF_8);
     }
 
     private static SignedChange change(String text) {
@@ -75,12 +75,14 @@ class CanonicalTextTest {
         assertThat(change(frozen).next(inForce(8))).isEqualTo(next(inForce(8)));
     }
 
-    /** Administrators on both releases must sign the same bytes, so even the comments stay. Release 1.0 wrote this text. */
+    /** The previous release halts at a raise only if it has this form, and must not refuse one that this release accepts. */
     @Test
-    void theTextOfLevel7IsThatOfThePreviousRelease() {
-        assertThat(Digest.sha256(text(inForce(7)).getBytes(UTF_8)).toHex())
-                .isEqualTo("a80175fa20ff7d869edecac72557c50fb544004a729d8772fd2f16dc24e2f68a");
-        change(text(inForce(7))).requireCanonical(inForce(7));
+    void theNewestLevelKeepsTheFormOfAllLevels() {
+        ClusterConfig inForce = inForce(Versions.newestLevel() - 1);
+        ClusterConfig raised = ClusterChange.of(inForce).raiseLevel().next();
+
+        assertThat(CanonicalText.mayLeadTo(raised.versions(), CanonicalText.of(inForce, raised), inForce))
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -117,7 +119,7 @@ class CanonicalTextTest {
 
     @ParameterizedTest
     @MethodSource("editsThatKeepTheMeaning")
-    void replicasAcceptAnotherSpellingOnlyAtLevel7AndNobodySignsIt(UnaryOperator<String> edit) {
+    void oldLogsMayHoldAnotherSpellingButNobodySignsIt(UnaryOperator<String> edit) {
         SignedChange at7 = change(edit.apply(text(inForce(7))));
 
         assertThat(at7.next(inForce(7))).isEqualTo(next(inForce(7)));
@@ -183,7 +185,7 @@ class CanonicalTextTest {
             } catch (IllegalArgumentException | ConfigException refused) {
                 continue;
             }
-            assertThat(level < 8 || change(mutated).configuration().equals(SignedChange.textOf(inForce, next)))
+            assertThat(level < 8 || change(mutated).configuration().equals(CanonicalText.of(inForce, next)))
                     .as(mutated)
                     .isTrue();
         }

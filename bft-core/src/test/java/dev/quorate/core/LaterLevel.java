@@ -13,10 +13,8 @@ public record LaterLevel(ConfigAndKeys keys, ClusterConfig inForce) {
     public static final int LEVEL = Versions.newestLevel() + 1;
 
     public String text() {
-        return ClusterChange.of(inForce)
-                .next()
-                .withVersions(new Versions(LEVEL, 0))
-                .toYaml();
+        ClusterConfig next = ClusterChange.of(inForce).next().withVersions(new Versions(LEVEL, 0));
+        return new String(CanonicalText.of(inForce, next).toArray(), StandardCharsets.UTF_8);
     }
 
     public SignedChange signed(String text) {

@@ -33,7 +33,7 @@ class RecordedRecoveriesTest {
                         NumberRanges.NONE,
                         AT,
                         from.epoch().state(),
-                        SignedChange.textOf(from, to),
+                        CanonicalText.of(from, to),
                         true)
                 .next(from);
     }

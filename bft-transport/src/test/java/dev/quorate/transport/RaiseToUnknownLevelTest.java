@@ -79,10 +79,13 @@ class RaiseToUnknownLevelTest {
 
     private static SignedChange raise(TestCluster cluster) throws IOException {
         ClusterConfig inForce = cluster.config();
-        String text = ClusterChange.of(inForce)
-                        .next()
-                        .withVersions(new Versions(LEVEL, 0))
-                        .toYaml() + "newKey: 1\n";
+        ClusterConfig next = ClusterChange.of(inForce).next().withVersions(new Versions(LEVEL, 0));
+        String text = new String(
+                        SignedChange.of(inForce, next, List.of())
+                                .configuration()
+                                .toArray(),
+                        StandardCharsets.UTF_8)
+                .replace("format: 1", "newKey: 1\nformat: 1");
         return new SignedChange(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)), new TreeMap<>())
                 .signedBy(inForce, cluster.folder().signers(inForce));
     }

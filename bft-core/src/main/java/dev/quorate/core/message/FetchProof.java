@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * FETCH-PROOF: a client asks one replica for the proof of the replicas' keys, which its receipts carry.
  *
- * @param id a {@linkplain RequestId#isQuestion question}. With any other, a client of release 1.0 asks for entries, and is refused.
- *     The other components belong to that request, and replicas ignore them
+ * @param id a {@linkplain RequestId#isQuestion question}. The other components keep the format of earlier releases, and replicas
+ *     ignore them
  */
 public record FetchProof(RequestId id, ProofQuery query, SequenceNumber notBefore, long sinceEpoch)
         implements ClientMessage {

@@ -103,6 +103,7 @@ class ArchitectureTest {
             Map.entry("KeyedFormat -> service.KeyProbe", "that question loses no outcome"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),
             Map.entry("SignedChange -> proof.Excerpt", "receipts quote the last line of a change"),
+            Map.entry("CanonicalText -> proof.Excerpt", "the same"),
             Map.entry("CallKey -> runtime.Fates", "an earlier attempt may have run"),
             Map.entry("CallKey -> runtime.ClientView", "it shares that with receipts"),
             Map.entry("KeyedCalls -> message.Origin", "a repeated call gets the receipt of its first execution"),

@@ -26,15 +26,30 @@ class HelloTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 6})
+    @ValueSource(ints = {1, 7})
     void atAnOldLevelAnEarlierReplicaIsRefusedWithTheCause(int level) {
         ClusterConfig config = at(level);
         Hello own = Hello.ofReplica(config);
 
         assertThat(ofEarlierReplica(config).refusedBy(own, true).orElseThrow().detail())
-                .contains("an earlier release", "raise the level");
+                .contains("another release", "raise the level");
         assertThat(own.refusedBy(own, true)).isEmpty();
         assertThat(Hello.of(config, 0).refusedBy(own, false)).isEmpty();
+    }
+
+    /** It would refuse the jump to level 8, which this release accepts. */
+    @Test
+    void soIsOneOfRelease2ThatAwaitsItsOwnRaise() {
+        ClusterConfig config = at(6);
+        ByteBuffer cluster = ByteBuffer.wrap(ofEarlierReplica(config).cluster().toArray());
+        cluster.putLong(8, ~cluster.getLong(8));
+        Hello inverted =
+                new Hello(3, Bytes.wrap(cluster.array()), config.epoch().code(), Verdict.WELCOME);
+
+        assertThat(inverted.refusedBy(Hello.ofReplica(config), true)
+                        .orElseThrow()
+                        .detail())
+                .contains("another release");
     }
 
     @Test

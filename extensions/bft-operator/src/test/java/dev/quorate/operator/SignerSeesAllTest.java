@@ -79,9 +79,10 @@ class SignerSeesAllTest {
     @Test
     void aLevelWithKeysThatThisReleaseCannotShowIsRefused() throws IOException {
         int level = change.inForce().versions().level();
-        String yaml = change.next().toYaml().replace("level: " + level, "level: " + (level + 1));
+        String yaml = textOf(change.next()).replace("level: " + level, "level: " + (level + 1));
 
-        assertThat(sign(2, yaml + "rightOfALaterRelease: true\n")).contains("release that supports");
+        assertThat(sign(2, yaml.replace("format:", "rightOfALaterRelease: true\nformat:")))
+                .contains("release that supports");
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * covers all earlier operations. It is the same at every replica, so a client gets a position that no Byzantine replica can lower.
  *
  * <p>From level 2 on, a request with an operation is for a backup. The operation is the fingerprint of the client's configuration,
- * which goes into the file. Clients of release 1.0 also send requests without one. The texts of the refusals are results, so they must not change.
+ * which goes into the file. Old logs also hold requests without one. The texts of the refusals are results, so they must not change.
  *
  * <p>None of this is part of a state. It depends only on the batches since the last checkpoint, and every replica that executes
  * a request has executed those.

@@ -13,7 +13,6 @@ import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,11 +29,6 @@ final class KeyChangeSource {
 
     /** What an answer costs even if it is smaller. */
     private static final int LEAST_BYTES = 16 << 10;
-
-    /** A client of release 1.0 accepts a refusal once {@code f+1} replicas give the same. */
-    private static final Result NO_TREE_PROOFS = Result.refused(Bytes.wrap(
-            "replicas no longer serve proofs that show neighbouring entries: upgrade this client to 2.0, or get a receipt for a read"
-                    .getBytes(StandardCharsets.UTF_8)));
 
     private final ClusterConfig config;
     private final ReplicaId self;
@@ -65,11 +59,14 @@ final class KeyChangeSource {
 
     void onFetch(Verified<FetchProof> received) {
         RequestId id = received.message().id();
-        if (given.getOrDefault(id.client(), 0) >= BYTES_IN_AN_INTERVAL) {
+        if (!id.isQuestion()) {
+            effects.reject(RejectionReason.UNEXPECTED, received);
+            return;
+        } else if (given.getOrDefault(id.client(), 0) >= BYTES_IN_AN_INTERVAL) {
             effects.reject(RejectionReason.QUOTA_EXCEEDED, received);
             return;
         }
-        Result answer = id.isQuestion() ? offer() : NO_TREE_PROOFS;
+        Result answer = offer();
         given.merge(id.client(), Math.max(answer.value().length(), LEAST_BYTES), Integer::sum);
         uploads.send(id, new ProofReply(self, id, answer));
     }

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only a raise that a later release might accept now halts a replica. */
 class UnknownLevelTest extends TestParts {
@@ -62,6 +63,28 @@ class UnknownLevelTest extends TestParts {
                 .satisfies(halt -> assertThat(halt.reason())
                         .contains("raise to level " + LaterLevel.LEVEL, "upgrade Quorate", "--refuse 0@1"));
         assertThat(parts.epochEnd.at()).isEqualTo(seq(0));
+    }
+
+    /** One version of the YAML parser accepts the tab, and another does not. A later release refuses all of these. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "protocol:\tpbft",
+                "protocol:  pbft",
+                "protocol: pbft ",
+                "protocol: pbft # why",
+                "protocol: pbft\r",
+                "protocol: 'pbft'",
+                "# why\nprotocol: pbft",
+                "\nprotocol: pbft"
+            })
+    void aRaiseThatIsNotCanonicalIsRefused(String spelling) {
+        assertRefused(edited("protocol: pbft", spelling));
+    }
+
+    @Test
+    void aRaiseWithoutTheLineOfSignersIsRefused() {
+        assertRefused(later.signed(later.text().substring(0, later.text().indexOf("\n# signers"))));
     }
 
     @Test

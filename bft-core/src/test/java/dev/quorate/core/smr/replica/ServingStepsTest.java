@@ -123,12 +123,8 @@ class ServingStepsTest extends TestParts {
     }
 
     @Test
-    void aRequestForEntriesIsRefusedAtOnce() {
-        ProofReply reply = (ProofReply) replies(askForProof(CALL)).get(0);
-
-        assertThat(reply.fetch()).isEqualTo(CALL);
-        assertThat(reply.result().outcome()).isEqualTo(Result.Outcome.REFUSED);
-        assertThat(reply.result().value().toArray()).asString().contains("upgrade this client");
+    void aRequestForEntriesIsRejected() {
+        assertThat(askForProof(CALL).rejections()).containsExactly(RejectionReason.UNEXPECTED);
     }
 
     @Test

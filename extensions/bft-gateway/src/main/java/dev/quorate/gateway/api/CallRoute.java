@@ -139,7 +139,7 @@ final class CallRoute {
                         : CompletableFuture.failedFuture(explain(failure)));
     }
 
-    /** Gives the remedy for a full journal, which the refusal of level 7 lacks. Beside a receipt, a refusal has to stay as signed. */
+    /** Adds to the remedy for a full journal that the retry needs a new key. Beside a receipt, a refusal has to stay as signed. */
     private Problem explain(Throwable failure) {
         return failure instanceof InvocationException refusal && Journal.isFull(refusal)
                 ? new Problem(

@@ -38,7 +38,7 @@ public final class Journal {
 
     /**
      * Returns whether a call was refused because its client has used up its share of the journal. The limit
-     * {@code journalMib} raises the share in a running cluster, although the refusal suggests a new service version at feature level 7.
+     * {@code journalMib} raises the share in a running cluster.
      */
     public static boolean isFull(InvocationException failure) {
         return JournalStore.FULL.equals(failure.getMessage()) || JournalStore.EARLIER_FULL.equals(failure.getMessage());
