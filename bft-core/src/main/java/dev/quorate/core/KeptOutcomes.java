@@ -17,7 +17,7 @@ import java.util.function.IntPredicate;
  * <pre>
  * prefix, 0                           the number and the bytes of all these entries, this one included (8 each)
  * prefix, 1, client (4)               what the client's outcomes weigh (8)
- * prefix, 2, client, key, piece (4)   the SHA-256 of the operation and then its outcome, in pieces that fit into a value
+ * prefix, 2, client, key, piece (4)   a {@link KeptOutcome}, in pieces that fit into a value
  * prefix, 3, time (8), client, key    what that outcome weighs (8). The oldest comes first
  * prefix, 4                           from level 4 on: the two numbers of the {@link Clock} (8 each)
  * </pre>
@@ -44,10 +44,10 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
                 .array());
     }
 
-    Optional<Bytes> find(Bytes id) {
+    Optional<KeptOutcome> find(Bytes id) {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         pieces(id).forEach(piece -> whole.writeBytes(piece.value().unsafeArray()));
-        return whole.size() == 0 ? Optional.empty() : Optional.of(Bytes.wrap(whole.toByteArray()));
+        return whole.size() == 0 ? Optional.empty() : Optional.of(KeptOutcome.decode(Bytes.wrap(whole.toByteArray())));
     }
 
     private Iterable<StateMap.Entry> pieces(Bytes id) {
@@ -59,14 +59,16 @@ record KeptOutcomes(StateMap map, Bytes prefix) {
         return map.get(useKey(id)).map(used -> used.unsafeBuffer().getLong()).orElse(0L);
     }
 
-    void add(Bytes id, Instant time, byte[] content) {
+    void add(Bytes id, Instant time, KeptOutcome outcome) {
+        byte[] content = outcome.encode();
         counted(() -> {
             for (int from = 0; from < content.length; from += StateMap.MAX_VALUE_BYTES) {
                 map.put(
                         key(PIECE, id, number(from / StateMap.MAX_VALUE_BYTES)),
                         Bytes.wrap(content, from, Math.min(StateMap.MAX_VALUE_BYTES, content.length - from)));
             }
-            long weight = (long) content.length + OVERHEAD_BYTES;
+            // Without the digest of writes, so that a quota lasts as long at every level.
+            long weight = (long) content.length - outcome.bytesOfWrites() + OVERHEAD_BYTES;
             map.put(key(AGE, longs(onClock(time)), id), longs(weight));
             map.put(useKey(id), longs(usedBytes(id) + weight));
         });

@@ -2,11 +2,10 @@ package dev.quorate.core;
 
 import dev.quorate.core.map.Totals;
 import dev.quorate.core.message.Origin;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.service.KeyProbe;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -45,9 +44,6 @@ public final class KeyedCalls {
 
     private static final String UNSUPPORTED =
             "The service does not support this idempotency key, so the call has not run. Give a call at most one key, and add KeyedCalls to the service";
-
-    /** Precedes the digest of the exact bytes and the {@link Origin} of a call with a receipt, before its outcome. No outcome begins with it: times are positive. */
-    private static final byte HAS_ORIGIN = -1;
 
     /** More than a call adds, so that old outcomes go. */
     private static final int EXPIRED_FOR_EACH_CALL = 4;
@@ -188,9 +184,9 @@ public final class KeyedCalls {
         Bytes id = KeptOutcomes.id(operation.client(), request.get().key());
         long room = roomOf.applyAsLong(id);
         expire(operation, id, room);
-        Optional<Bytes> kept = outcomes().find(id);
+        Optional<KeptOutcome> kept = outcomes().find(id);
         if (request.get().call().isEmpty()) {
-            return kept.map(KeyedCalls::outcomeIn).orElse(new byte[0]);
+            return kept.map(this::report).orElse(new byte[0]);
         }
         Operation call = operation.withBytes(request.get().call().get());
         if (kept.isPresent()) {
@@ -254,6 +250,7 @@ public final class KeyedCalls {
     }
 
     private byte[] executeFirst(Operation call, Bytes id, Execution execution) throws Exception {
+        service.serviceMap().callWrites().reset();
         byte[] result;
         try {
             result = Objects.requireNonNull(execution.execute(call), "the service returned null");
@@ -269,18 +266,16 @@ public final class KeyedCalls {
     }
 
     private void keep(Operation call, Bytes id, CallKey.Outcome.Kind kind, byte[] value) throws Exception {
-        byte[] outcome = OutcomeFormat.encode(outcomeOf(call, kind, value));
-        ByteArrayOutputStream kept = new ByteArrayOutputStream();
-        kept.writeBytes(normalDigest(call).toArray());
-        if (call.needsReceipt()) {
-            kept.write(HAS_ORIGIN);
-            kept.writeBytes(Digest.sha256(call.asSent()).toArray());
-            kept.writeBytes(Origin.of(call).encode());
-        }
-        kept.writeBytes(outcome);
-        byte[] content = kept.toByteArray();
+        Optional<KeptOutcome.Receipted> receipt = call.needsReceipt()
+                ? Optional.of(new KeptOutcome.Receipted(exactDigest(call), Origin.of(call)))
+                : Optional.empty();
+        long writes = call.rules().has(Versions.Feature.WRITES_IN_REPLIES)
+                ? service.serviceMap().callWrites().digest()
+                : Result.NO_WRITES;
+        Bytes outcome = Bytes.wrap(OutcomeFormat.encode(outcomeOf(call, kind, value)));
+        KeptOutcome kept = new KeptOutcome(normalDigest(call), receipt, writes, outcome);
         service.serviceMap()
-                .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), content));
+                .keepBooks(call.sequenceNumber(), map -> outcomes(map).add(id, call.time(), kept));
     }
 
     private CallKey.Outcome outcomeOf(Operation call, CallKey.Outcome.Kind kind, byte[] value) {
@@ -309,21 +304,24 @@ public final class KeyedCalls {
                 .toBytes();
     }
 
-    private byte[] repeat(Operation call, Bytes kept) throws OperationRefusedException {
-        Bytes exact = Digest.sha256(call.asSent()).toBytes();
-        Bytes known = Bytes.wrap(kept.unsafeArray(), 0, Digest.LENGTH);
-        if (!known.equals(exact) && !known.equals(normalDigest(call))) {
+    private static Bytes exactDigest(Operation call) {
+        return Digest.sha256(call.asSent()).toBytes();
+    }
+
+    private byte[] repeat(Operation call, KeptOutcome kept) throws OperationRefusedException {
+        Bytes exact = exactDigest(call);
+        if (!kept.call().equals(exact) && !kept.call().equals(normalDigest(call))) {
             throw new OperationRefusedException(CONFLICT);
         }
+        CallKey.Outcome first = OutcomeFormat.answer(report(kept)).orElseThrow();
         // A receipt shows the repetition's bytes, so they must be those that the service has seen.
-        Optional<Origin> origin = readOrigin(afterDigest(kept))
-                .filter(any -> Bytes.wrap(kept.unsafeArray(), Digest.LENGTH + 1, Digest.LENGTH)
-                        .equals(exact));
+        Optional<Origin> origin = kept.receipt()
+                .filter(receipt -> receipt.exactCall().equals(exact))
+                .map(KeptOutcome.Receipted::origin);
         call.redirectReceipt(origin);
         if (call.needsReceipt() && origin.isEmpty()) {
             throw new OperationRefusedException(NO_RECEIPT);
         }
-        CallKey.Outcome first = OutcomeFormat.answer(outcomeIn(kept)).orElseThrow();
         return switch (first.kind()) {
             case RETURNED -> first.value().toArray();
             case REFUSED -> throw new OperationRefusedException(first.value().toArray());
@@ -333,20 +331,10 @@ public final class KeyedCalls {
         };
     }
 
-    private static byte[] outcomeIn(Bytes kept) {
-        ByteBuffer in = afterDigest(kept);
-        var _ = readOrigin(in);
-        return kept.last(in.remaining()).toArray();
-    }
-
-    private static ByteBuffer afterDigest(Bytes kept) {
-        return kept.last(kept.length() - Digest.LENGTH).unsafeBuffer();
-    }
-
-    private static Optional<Origin> readOrigin(ByteBuffer in) {
-        return in.get(in.position()) == HAS_ORIGIN
-                ? Optional.of(Origin.read(in.position(in.position() + 1 + Digest.LENGTH)))
-                : Optional.empty();
+    /** Returns the outcome. The reply covers the first call's writes, or it would acknowledge those on which replicas disagree. */
+    private byte[] report(KeptOutcome kept) {
+        service.serviceMap().addToReply(kept.writes());
+        return kept.outcome().toArray();
     }
 
     private KeptOutcomes outcomes() {

@@ -22,6 +22,7 @@ import dev.quorate.simulator.incident.FlawedCode;
 import dev.quorate.simulator.incident.Incident;
 import dev.quorate.simulator.incident.Parties;
 import dev.quorate.simulator.incident.RevisedHistory;
+import dev.quorate.simulator.incident.SplitWritesChecker;
 import dev.quorate.simulator.incident.Workstation;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.Members;
@@ -102,6 +103,12 @@ final class IncidentRun {
     void execute(boolean probesHealth) {
         this.probesHealth = probesHealth;
         world.check(history);
+        long liars = plan.faulty().stream()
+                .filter(replica -> replica.nature().lies())
+                .count();
+        if (incident.splits() && SplitWritesChecker.appliesTo(newest, liars)) {
+            world.check(new SplitWritesChecker(history));
+        }
         world.expectSplit(at -> code.hasSplit(at) && !history.isRemedied());
         world.observe(observation -> {
             if (observation instanceof Observation.Began began

@@ -1,6 +1,8 @@
 package dev.quorate.core.client;
 
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.quorum.QuorumSystem;
 
 /** A client's rules for counting replies. Tests substitute wrong ones to check that the fault is detected. */
@@ -8,6 +10,11 @@ public class ClientParts {
     /** {@code w}: how many replicas have to send the same result of a request. */
     public int requestQuorum(QuorumSystem quorums) {
         return quorums.certificate();
+    }
+
+    /** A request as it is signed under these versions. Replies that match then show that the replicas have written the same data. */
+    public Request askingForWrites(Request request, Versions versions) {
+        return request.askingForWrites(versions);
     }
 
     /** {@code r}: how many replicas have to agree about a read. */

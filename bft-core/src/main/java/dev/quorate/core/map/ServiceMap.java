@@ -112,6 +112,8 @@ public final class ServiceMap {
 
     private Writes writes = Writes.NONE;
 
+    private final CallWrites callWrites = new CallWrites();
+
     private Predicate<Bytes> isBookkeeping = key -> false;
 
     private boolean isUnwrapped;
@@ -144,13 +146,37 @@ public final class ServiceMap {
             });
             showToWatches(operation.sequenceNumber(), transaction.changes());
             lastWrites = transaction.changes();
-            writes = writes.with(lastWrites, isBookkeeping);
+            addToDigests(lastWrites, rules);
             return result;
         } catch (Transaction.LimitException e) {
             throw new OperationRefusedException(e.getMessage());
         } finally {
             warnings.onEnded(operation, budget);
         }
+    }
+
+    /** From level 9, a transaction is hashed by itself, so that one pass over its values serves its reply and its batch. */
+    private void addToDigests(List<Change> changes, CallRules rules) {
+        if (!rules.has(Versions.Feature.WRITES_IN_REPLIES)) {
+            writes = writes.with(changes, isBookkeeping);
+            return;
+        }
+        Writes own = Writes.NONE.with(changes, isBookkeeping);
+        if (!own.equals(Writes.NONE)) {
+            writes = writes.followedBy(own);
+            addToReply(own.shortDigest());
+        }
+    }
+
+    /** The reply to the running call must cover the writes with this digest. */
+    public void addToReply(long digest) {
+        callWrites.add(digest);
+        ServiceScope.onWritten(digest);
+    }
+
+    /** What this map has added to replies. Unlike the host's digest, it is also kept in a unit test. */
+    public CallWrites callWrites() {
+        return callWrites;
     }
 
     private StateMap visible(Transaction whole) {
@@ -264,6 +290,7 @@ public final class ServiceMap {
     /** The running operation has changed a field outside the map. Equal changes must have equal bytes. */
     public void onFieldWritten(Bytes field, Bytes change) {
         writes = writes.with(field, Optional.of(change));
+        addToReply(Writes.NONE.with(field, Optional.of(change)).shortDigest());
     }
 
     /** See {@link Writes#dropped}. */

@@ -24,6 +24,7 @@ public final class ServiceScope {
             "The service's wrapper cannot decide who may page and prove. Let it extend ServiceWrapper, and override mayWatch";
 
     private final ReplicatedService service;
+    private final CallWrites writes = new CallWrites();
     private CallRules rules;
 
     /** @param service the outermost service */
@@ -35,6 +36,18 @@ public final class ServiceScope {
     public <T, X extends Throwable> T call(CallRules inForce, ScopedValue.CallableOp<T, X> code) throws X {
         rules = inForce;
         return ScopedValue.where(CURRENT, this).call(code);
+    }
+
+    /** What the service has written, to any of its maps. */
+    public CallWrites writes() {
+        return writes;
+    }
+
+    /** See {@link CallWrites#add}. */
+    static void onWritten(long digest) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().writes.add(digest);
+        }
     }
 
     /** Empty if no host is calling, as in a unit test. */

@@ -1,6 +1,7 @@
 package dev.quorate.core.map;
 
 import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.ByteBuffer;
@@ -49,6 +50,13 @@ public record Writes(Digest digest, Optional<String> dropped) {
                         key.unsafeArray(),
                         value.orElse(Bytes.EMPTY).unsafeArray()),
                 dropped);
+    }
+
+    /** The first bytes of the digest, as a part of {@link CallWrites}. */
+    long shortDigest() {
+        return digest.equals(NONE.digest)
+                ? Result.NO_WRITES
+                : digest.toBytes().unsafeBuffer().getLong();
     }
 
     Writes dropping(String write) {

@@ -3,6 +3,7 @@ package dev.quorate.core.message;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import java.util.List;
 
@@ -11,8 +12,10 @@ import java.util.List;
  *
  * @param span how many of the session's latest results the client may still need, including this one; 0 for all
  * @param deadline the last agreed time at which it may run, in milliseconds since 1970; 0 for none
+ * @param asksForWrites whether replies must carry {@link Result#writes}, which clients of release 2.0 would reject
  */
-public record Request(RequestId id, Bytes operation, Kind kind, int span, long deadline) implements ClientMessage {
+public record Request(RequestId id, Bytes operation, Kind kind, int span, long deadline, boolean asksForWrites)
+        implements ClientMessage {
     /** Two million years. A later deadline would not fit into the room that batches allow for each request. */
     private static final long MAX_DEADLINE = (1L << 56) - 1;
 
@@ -73,7 +76,13 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
     public Request {
         if (span < 0 || deadline < 0 || deadline > MAX_DEADLINE) {
             throw new IllegalArgumentException("span " + span + ", deadline " + deadline);
+        } else if (asksForWrites && !kind.isForService()) {
+            throw new IllegalArgumentException(kind + " has no writes");
         }
+    }
+
+    public Request(RequestId id, Bytes operation, Kind kind, int span, long deadline) {
+        this(id, operation, kind, span, deadline, false);
     }
 
     public Request(RequestId id, Bytes operation, Kind kind, int span) {
@@ -100,7 +109,13 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
     }
 
     public Request withDeadline(long agreedMillis) {
-        return new Request(id, operation, kind, span, agreedMillis);
+        return new Request(id, operation, kind, span, agreedMillis, asksForWrites);
+    }
+
+    /** A copy that asks for the digest of its writes, if it is a call and these versions allow that. */
+    public Request askingForWrites(Versions versions) {
+        boolean asks = isForService() && versions.has(Versions.Feature.WRITES_IN_REPLIES);
+        return new Request(id, operation, kind, span, deadline, asks);
     }
 
     /** Whether it only uses up its number if it is ordered at this agreed time. */

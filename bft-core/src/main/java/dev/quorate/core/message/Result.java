@@ -13,8 +13,12 @@ import java.util.Optional;
  *
  * @param outcome how the request ended
  * @param value the service's return value, its reason for a refusal, a statement or a time; empty for every other outcome
+ * @param writes a short digest of what the call has written, if its request {@linkplain Request#asksForWrites asks for that}
  */
-public record Result(Outcome outcome, Bytes value) {
+public record Result(Outcome outcome, Bytes value, long writes) {
+    /** The digest of a call that has written nothing, or whose request has not asked for one. */
+    public static final long NO_WRITES = 0;
+
     /** The possible outcomes of a request, with their wire codes. */
     public enum Outcome {
         OK(1),
@@ -61,6 +65,14 @@ public record Result(Outcome outcome, Bytes value) {
         if (!isFree && !value.isEmpty() && (outcome != Outcome.EXPIRED || value.length() != Long.BYTES)) {
             throw new IllegalArgumentException(outcome + " has no such value");
         }
+    }
+
+    public Result(Outcome outcome, Bytes value) {
+        this(outcome, value, NO_WRITES);
+    }
+
+    public Result withWrites(long digest) {
+        return digest == writes ? this : new Result(outcome, value, digest);
     }
 
     public static Result ok(Bytes value) {

@@ -177,6 +177,7 @@ public sealed interface Event {
      * @param deadlineMillis that of the earliest timer after the batch; only in its last event
      * @param spent for the whole batch; only in its last event
      * @param writes those of the batch so far
+     * @param callWrites the {@linkplain Result#writes digest} of each result's call
      */
     record Executed(
             SequenceNumber sequenceNumber,
@@ -186,7 +187,8 @@ public sealed interface Event {
             List<Result> timers,
             long deadlineMillis,
             Spent spent,
-            Writes writes)
+            Writes writes,
+            List<Long> callWrites)
             implements Event {
         public Executed(
                 SequenceNumber sequenceNumber,
@@ -203,20 +205,31 @@ public sealed interface Event {
                     timers,
                     deadlineMillis,
                     Spent.NOTHING,
-                    Writes.NONE);
+                    Writes.NONE,
+                    Collections.nCopies(results.size(), Result.NO_WRITES));
         }
 
         /** An early portion of a batch's results. */
-        public Executed(SequenceNumber sequenceNumber, List<Result> results, Writes writes) {
-            this(sequenceNumber, results, ChangedKeys.NONE, false, List.of(), NO_DEADLINE, Spent.NOTHING, writes);
+        public Executed(SequenceNumber sequenceNumber, List<Result> results, Writes writes, List<Long> callWrites) {
+            this(
+                    sequenceNumber,
+                    results,
+                    ChangedKeys.NONE,
+                    false,
+                    List.of(),
+                    NO_DEADLINE,
+                    Spent.NOTHING,
+                    writes,
+                    callWrites);
         }
 
         public Executed(SequenceNumber sequenceNumber, List<Result> results) {
-            this(sequenceNumber, results, Writes.NONE);
+            this(sequenceNumber, results, ChangedKeys.NONE, false, List.of(), NO_DEADLINE);
         }
 
         public Executed {
             results = List.copyOf(results);
+            callWrites = List.copyOf(callWrites);
         }
 
         public boolean hasFiredTimers() {

@@ -74,8 +74,9 @@ public final class Batches {
                 Bytes payload = MessageCodec.decodeEnvelope(frames.get(i)).payload();
                 // Only the kind, the span and the deadline follow the operation.
                 int length = request.operation().length();
-                int after =
-                        fieldBytes(request.kind().code()) + fieldBytes(request.span()) + fieldBytes(request.deadline());
+                int after = fieldBytes(MessageCodec.kindOf(request))
+                        + fieldBytes(request.span())
+                        + fieldBytes(request.deadline());
                 requests.add(
                         !request.isForService()
                                 ? request
@@ -84,7 +85,8 @@ public final class Batches {
                                         payload.last(length + after).first(length),
                                         request.kind(),
                                         request.span(),
-                                        request.deadline()));
+                                        request.deadline(),
+                                        request.asksForWrites()));
             }
         } catch (RejectedException e) {
             throw new IllegalArgumentException("not the encoding of " + batch, e);

@@ -121,7 +121,7 @@ final class PayloadWriter {
                 .setSession(request.id().session())
                 .setNumber(request.id().number())
                 .setOperation(MessageCodec.share(request.operation()))
-                .setKind(request.kind().code())
+                .setKind(MessageCodec.kindOf(request))
                 .setSpan(request.span())
                 .setDeadline(request.deadline())
                 .build();
@@ -238,6 +238,7 @@ final class PayloadWriter {
                 .setValue(MessageCodec.share(reply.answer().value()))
                 .setDigest(digest(reply.answer()))
                 .setSignature(MessageCodec.share(reply.signature()))
+                .setWrites(reply.answer().writes())
                 .build();
     }
 

@@ -17,7 +17,8 @@ final class Shapes {
 
     private static final WireShape REQUEST = new WireShape(UINT64, UINT64, BYTES, UINT32, UINT32, UINT64);
     private static final WireShape READ = new WireShape(UINT64, UINT64, BYTES, UINT64);
-    private static final WireShape REPLY = new WireShape(UINT64, UINT32, UINT64, UINT64, UINT32, BYTES, BYTES, BYTES);
+    private static final WireShape REPLY =
+            new WireShape(UINT64, UINT32, UINT64, UINT64, UINT32, BYTES, BYTES, BYTES, UINT64);
     private static final WireShape READ_REPLY =
             new WireShape(UINT32, UINT64, UINT64, UINT64, UINT32, BYTES, BYTES, UINT32);
     private static final WireShape FETCH_PROOF = new WireShape(UINT64, UINT64, BYTES, BYTES, UINT32, UINT64, UINT64);

@@ -107,6 +107,8 @@ class ArchitectureTest {
             Map.entry("CallKey -> runtime.Fates", "an earlier attempt may have run"),
             Map.entry("CallKey -> runtime.ClientView", "it shares that with receipts"),
             Map.entry("KeyedCalls -> message.Origin", "a repeated call gets the receipt of its first execution"),
+            Map.entry("KeptOutcome -> message.Origin", "which is stored with its outcome"),
+            Map.entry("KeyedCalls -> map.CallWrites", "a repeated call is acknowledged only with its first writes"),
             Map.entry("Operation -> message.Origin", "which the operation tells the replica"),
             Map.entry("ReplicatedService -> timer.TimerSource", "a stable package of its own"),
             Map.entry("MapService -> timer.TimerSource", "it passes on the timers in its map"),

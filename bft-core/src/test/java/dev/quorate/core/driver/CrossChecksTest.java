@@ -146,7 +146,7 @@ class CrossChecksTest {
         start(id -> new Flawed(id / 2, Map.of()));
         call("entry");
 
-        assertThat(outcomes).hasSize(1);
+        assertThat(outcomes).as("no quorum has written the same").isEmpty();
         assertThat(compare()).map(trouble -> !trouble.isEmpty()).containsOnly(true);
     }
 

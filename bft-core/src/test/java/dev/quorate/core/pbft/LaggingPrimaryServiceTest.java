@@ -61,7 +61,8 @@ class LaggingPrimaryServiceTest {
                 List.of(),
                 Event.NO_DEADLINE,
                 new Event.Spent(spent, spent, 0),
-                Writes.NONE);
+                Writes.NONE,
+                Collections.nCopies(batch.requests().size(), Result.NO_WRITES));
     }
 
     private void call(int client) {

@@ -75,7 +75,8 @@ class SlowServiceStepsTest {
                         Map.of(client, nanos),
                         Map.of(client, Duration.ofMillis(longestMillis).toNanos()),
                         Duration.ofMillis(timerMillis).toNanos()),
-                Writes.NONE));
+                Writes.NONE,
+                Collections.nCopies(calls, Result.NO_WRITES)));
         return proposals();
     }
 

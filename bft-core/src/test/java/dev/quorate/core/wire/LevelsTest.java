@@ -11,6 +11,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigAndKeys;
+import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.MapService;
@@ -44,6 +45,7 @@ import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.policy.stripe.Striper;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.Completions;
@@ -85,6 +87,8 @@ class LevelsTest {
     private static final CallRules LEVEL_1 = new CallRules(1, Limits.defaults());
     private static final Path LEVELS = Path.of("src/test/resources/levels");
     private static final SequenceNumber AT = new SequenceNumber(64);
+    private static final String KEY_HEADER =
+            "e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + Digest.sha256().toHex();
     private static final Versions LEVEL_5 = new Versions(5, 0);
 
     /** The SHA-256 of each level's lines, from level 1 on. A level that was released never changes. */
@@ -117,6 +121,7 @@ class LevelsTest {
                         receiptsAndTimers(),
                         retriesAndWrites(),
                         unsupportedKeys(),
+                        writesInReplies(),
                         shortNewViews(),
                         stripes(),
                         signersLines(),
@@ -352,10 +357,56 @@ class LevelsTest {
         return facts;
     }
 
+    private static List<String> writesInReplies() throws Exception {
+        MapService keeping = new MapService() {
+            private final KeyedCalls keyed = new KeyedCalls(this, Bytes.fromHex("ff"));
+
+            @Override
+            public byte[] execute(Operation operation) throws Exception {
+                return keyed.execute(operation, super::execute);
+            }
+
+            @Override
+            protected byte[] execute(Operation operation, StateMap state) {
+                state.put(operation.bytes(), operation.bytes());
+                serviceMap().onFieldWritten(operation.bytes(), operation.bytes());
+                return new byte[0];
+            }
+        };
+        CallRules rules = new CallRules(9, Limits.defaults().with(Limit.KEYED_CALL_MIB, 1));
+        List<Operation> calls = Stream.of(KEY_HEADER + "0102", "ff00")
+                .map(call -> Operation.of(new ClientId(1), AT, Bytes.fromHex(call), rules))
+                .toList();
+        Event.Executed done = new ServiceRunner(keeping, rules, 0).execute(new Effect.Execute(AT, calls), first -> {});
+        Result result = done.results().getFirst().withWrites(done.callWrites().getFirst());
+        Request request = new Request(new RequestId(new ClientId(1), 7, 1), Bytes.fromHex("01"));
+        SessionTable sessions = new SessionTable(Limits.defaults());
+        sessions.schedule(request.id(), AT);
+        Completions.complete(sessions, AT, List.of(request.id()), List.of(result));
+        StateMap.Entry outcome = keeping.serviceMap()
+                .view()
+                .withPrefix(Bytes.fromHex("ff02"))
+                .iterator()
+                .next();
+        return List.of(
+                "request that asks for writes: "
+                        + seal(request.askingForWrites(new Versions(9, 0)))
+                                .frame()
+                                .toHex(),
+                "reply with writes: "
+                        + seal(new Reply(new ReplicaId(0), View.ZERO, request.id(), result))
+                                .frame()
+                                .toHex(),
+                "state with the writes of a result: " + rootWith(sessions),
+                "outcome with writes: " + outcome.value().toHex(),
+                "writes of a batch, by transaction: " + done.writes().digest().toHex(),
+                "refusal of a reserved key: "
+                        + new String(done.results().getLast().value().toArray(), StandardCharsets.UTF_8));
+    }
+
     /** No sample holds this refusal as an outcome, because a service that gives it keeps none. */
     private static List<String> unsupportedKeys() {
-        Bytes keyed = Bytes.fromHex(
-                "e7a41c90d35b6f28b1c4097e5ad2f386" + "01" + Digest.sha256().toHex());
+        Bytes keyed = Bytes.fromHex(KEY_HEADER);
         Operation call = Operation.of(new ClientId(1), AT, keyed, new CallRules(8, Limits.defaults()));
         return List.of("refusal of an unsupported key: "
                 + catchThrowable(() -> new Filling().execute(call)).getMessage());

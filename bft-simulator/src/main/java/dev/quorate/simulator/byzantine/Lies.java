@@ -4,6 +4,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
 import dev.quorate.core.message.Checkpoint;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 final class Lies {
     private Lies() {}
 
-    /** Results that nobody computed, sometimes before anything has been executed. */
+    /** Results that nobody computed, or writes that nobody made, sometimes before anything has been executed. */
     static final class InReplies implements Behaviour {
         @Override
         public List<Outgoing> send(Outgoing original, Adversary adversary) {
@@ -40,7 +41,10 @@ final class Lies {
             if (reply.isEmpty() || adversary.random().chance(0.3)) {
                 return List.of(original);
             }
-            Result wrong = Mutations.wrong(reply.get().answer(), adversary.random());
+            Answer truth = reply.get().answer();
+            Answer wrong = adversary.random().chance(0.2)
+                    ? truth.withWrites(truth.writes() + 1)
+                    : Answer.whole(Mutations.wrong(truth, adversary.random()));
             View view = Mutations.near(reply.get().view(), adversary.random());
             return List.of(original.saying(
                     adversary.seal(new Reply(adversary.self(), view, reply.get().request(), wrong))));

@@ -34,7 +34,7 @@ final class ReceiptLies implements Behaviour {
         Bytes signature = Bytes.EMPTY;
         switch (adversary.random().below(4)) {
             case 0 -> signature = flipped(truth.signature(), 0);
-            case 1 -> answer = new Answer(Optional.empty(), answer.digest());
+            case 1 -> answer = answer.digestOnly();
             default -> {
                 answer = Answer.whole(new Result(
                         Result.Outcome.STATED,

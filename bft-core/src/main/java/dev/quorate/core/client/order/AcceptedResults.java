@@ -21,7 +21,7 @@ final class AcceptedResults {
             Answer.whole(Result.error(Result.Outcome.EXPIRED)).digest());
 
     private final int size;
-    private final NavigableMap<Long, Digest> results = new TreeMap<>();
+    private final NavigableMap<Long, Answer> results = new TreeMap<>();
 
     /** @param size how many results are remembered */
     AcceptedResults(int size) {
@@ -29,12 +29,12 @@ final class AcceptedResults {
     }
 
     /** Remembers a result, and reports the replicas that answered differently. */
-    void add(Outstanding request, Digest result, List<ClientEffect> effects) {
+    void add(Outstanding request, Answer agreed, List<ClientEffect> effects) {
         if (request.id().isQuestion()) {
             return;
         }
         long number = request.id().number();
-        results.put(number, result);
+        results.put(number, agreed.digestOnly());
         request.replies.forEach((replica, answer) -> nameIfWrong(replica, number, answer, effects));
         if (results.size() > size) {
             results.pollFirstEntry();
@@ -54,14 +54,11 @@ final class AcceptedResults {
 
     /** Whether the answer conflicts with the result that was accepted for this request. */
     private boolean contradict(long number, Answer answer) {
-        Digest accepted = results.get(number);
-        return accepted != null
-                && !accepted.equals(answer.digest())
-                && !isForgotten(accepted)
-                && !isForgotten(answer.digest());
+        Answer accepted = results.get(number);
+        return accepted != null && !accepted.matches(answer) && !isForgotten(accepted) && !isForgotten(answer);
     }
 
-    static boolean isForgotten(Digest answer) {
-        return FORGOTTEN.contains(answer);
+    static boolean isForgotten(Answer answer) {
+        return FORGOTTEN.contains(answer.digest());
     }
 }

@@ -8,7 +8,6 @@ import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -101,7 +100,7 @@ public final class Outstanding {
     boolean keep(Reply reply) {
         Answer now = reply.answer();
         Answer before = replies.get(reply.replica());
-        boolean repeats = before != null && before.digest().equals(now.digest());
+        boolean repeats = before != null && before.matches(now);
         if (!repeats || now.whole().isPresent()) {
             replies.put(reply.replica(), now);
         }
@@ -134,8 +133,8 @@ public final class Outstanding {
 
     /** The replicas that have given a result, grouped by it. */
     Collection<List<ReplicaId>> groups() {
-        Map<Digest, List<ReplicaId>> groups = new LinkedHashMap<>();
-        replies.forEach((replica, answer) -> groups.computeIfAbsent(answer.digest(), any -> new ArrayList<>())
+        Map<Answer, List<ReplicaId>> groups = new LinkedHashMap<>();
+        replies.forEach((replica, answer) -> groups.computeIfAbsent(answer.digestOnly(), any -> new ArrayList<>())
                 .add(replica));
         groups.keySet().removeIf(AcceptedResults::isForgotten);
         return groups.values();
@@ -150,7 +149,7 @@ public final class Outstanding {
             Answer fullest = candidate;
             int matching = 0;
             for (Answer answer : replies.values()) {
-                if (answer.digest().equals(candidate.digest())) {
+                if (answer.matches(candidate)) {
                     matching++;
                     fullest = answer.whole().isPresent() ? answer : fullest;
                 }

@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -61,19 +60,23 @@ public final class Execution {
             SequenceNumber sequenceNumber,
             List<RequestId> requests,
             List<Integer> spans,
+            List<Boolean> askForWrites,
             NavigableMap<Integer, Result> answered) {
         /** The results from index {@code from} on: the service's, interleaved with those that the replica produced. */
-        private List<Result> merge(int from, List<Result> ofService) {
-            if (answered.isEmpty()) {
-                return ofService;
-            }
-            List<Result> all = new ArrayList<>();
-            Iterator<Result> next = ofService.iterator();
-            while (next.hasNext() || answered.containsKey(from + all.size())) {
-                Result known = answered.get(from + all.size());
-                all.add(known == null ? next.next() : known);
+        private List<Result> merge(int from, Event.Executed ofService) {
+            List<Result> all = new ArrayList<>(ofService.results().size());
+            int next = 0;
+            for (int index = from; next < ofService.results().size() || answered.containsKey(index); index++) {
+                Result known = answered.get(index);
+                all.add(known == null ? asRequested(index, ofService, next++) : known);
             }
             return all;
+        }
+
+        private Result asRequested(int index, Event.Executed ofService, int call) {
+            Result result = ofService.results().get(call);
+            boolean asks = index < askForWrites.size() && askForWrites.get(index);
+            return asks ? result.withWrites(ofService.callWrites().get(call)) : result;
         }
     }
 
@@ -318,8 +321,9 @@ public final class Execution {
         scheduled = at;
         onScheduled.accept(List.copyOf(fresh));
         List<RequestId> requests = fresh.stream().map(Request::id).toList();
-        inService.add(
-                new InService(at, requests, fresh.stream().map(Request::span).toList(), answered));
+        List<Integer> spans = fresh.stream().map(Request::span).toList();
+        List<Boolean> askForWrites = fresh.stream().map(Request::asksForWrites).toList();
+        inService.add(new InService(at, requests, spans, askForWrites, answered));
         effects.report(new Notice.BatchScheduled(at, answered.isEmpty() ? requests : calls(fresh)));
         effects.add(new Effect.Execute(
                 at,
@@ -377,7 +381,7 @@ public final class Execution {
     public boolean isCompletedBy(Event.Executed event) {
         InService first = inService.peek();
         return first != null
-                && completed + first.merge(completed, event.results()).size()
+                && completed + first.merge(completed, event).size()
                         == first.requests().size();
     }
 
@@ -388,7 +392,7 @@ public final class Execution {
      */
     public Optional<Bookkeeping> complete(Event.Executed event, View view) {
         InService first = inService.peek();
-        List<Result> results = first == null ? event.results() : first.merge(completed, event.results());
+        List<Result> results = first == null ? event.results() : first.merge(completed, event);
         if (first == null
                 || !first.sequenceNumber().equals(event.sequenceNumber())
                 || first.requests().size() < completed + results.size()) {

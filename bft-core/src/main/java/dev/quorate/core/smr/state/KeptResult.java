@@ -13,7 +13,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A result that is kept for a client that asks again. A large one is a part of the state by itself: it is hashed when a
@@ -29,6 +28,7 @@ final class KeptResult {
     private final long order;
 
     private final Result.Outcome outcome;
+    private final long writes;
     private final int length;
     private final List<Bytes> pieces;
     /** Null until a state was written with it. Two threads may make equal ones. */
@@ -44,6 +44,7 @@ final class KeptResult {
         this.request = request;
         this.order = order;
         this.outcome = result.outcome();
+        this.writes = result.writes();
         this.length = result.value().length();
         this.pieces = length <= StateImage.CHUNK_BYTES
                 ? List.of(result.value())
@@ -69,17 +70,17 @@ final class KeptResult {
     /** Copies a value that has several pieces. */
     Result result() {
         if (pieces.size() == 1) {
-            return new Result(outcome, pieces.get(0));
+            return new Result(outcome, pieces.get(0), writes);
         }
         ByteBuffer value = ByteBuffer.allocate(length);
         pieces.forEach(piece -> value.put(piece.unsafeBuffer()));
-        return new Result(outcome, Bytes.wrap(value.array()));
+        return new Result(outcome, Bytes.wrap(value.array()), writes);
     }
 
     /** @param copy a copy of this result that the caller already has, which saves making another */
     Answer withDigest(Result copy) {
         digest = digest == null ? Answer.whole(copy).digest() : digest;
-        return new Answer(Optional.of(copy), digest);
+        return Answer.whole(copy, digest);
     }
 
     boolean wasResent() {
@@ -99,6 +100,10 @@ final class KeptResult {
         return length >= LARGE_BYTES;
     }
 
+    private boolean hasWrites() {
+        return writes != Result.NO_WRITES;
+    }
+
     /** The value of a large result. */
     List<SnapshotPart> parts() {
         if (parts == null) {
@@ -108,14 +113,18 @@ final class KeptResult {
     }
 
     int encodedLength() {
-        return 2 * Long.BYTES + 2 * Integer.BYTES + (isLarge() ? 0 : length);
+        return 2 * Long.BYTES + 2 * Integer.BYTES + (hasWrites() ? Long.BYTES : 0) + (isLarge() ? 0 : length);
     }
 
-    /** Instead of its value a large result has its length, negated. */
+    /** Instead of its value a large result has its length, negated. An outcome with inverted bits precedes a digest of writes. */
     void encode(ByteBuffer out) {
         out.putLong(request.session());
         out.putLong(request.number());
-        out.putInt(outcome.code());
+        if (hasWrites()) {
+            out.putInt(~outcome.code()).putLong(writes);
+        } else {
+            out.putInt(outcome.code());
+        }
         out.putInt(isLarge() ? -length : length);
         if (!isLarge()) {
             out.put(pieces.get(0).unsafeArray());
@@ -123,11 +132,13 @@ final class KeptResult {
     }
 
     /**
-     * The value that follows in {@code in}, or in {@code large}. States of the first format have all values in {@code in}.
+     * Reads what follows the request's id. A large value is in {@code large}. States of the first format have all values in {@code in}.
      */
-    static Bytes decodeValue(DataInputStream in, InputStream large) throws IOException {
+    static Result decode(DataInputStream in, InputStream large) throws IOException {
+        int code = in.readInt();
+        long writes = code < 0 ? in.readLong() : Result.NO_WRITES;
         int length = in.readInt();
         byte[] value = length < 0 ? large.readNBytes(-length) : in.readNBytes(length);
-        return Bytes.wrap(value);
+        return new Result(Result.Outcome.ofCode(code < 0 ? ~code : code), Bytes.wrap(value), writes);
     }
 }

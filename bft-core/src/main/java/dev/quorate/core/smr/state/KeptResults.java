@@ -249,8 +249,7 @@ final class KeptResults {
             ClientId client = new ClientId(in.readInt());
             for (int j = in.readInt(); j > 0; j--) {
                 RequestId request = new RequestId(client, in.readLong(), in.readLong());
-                Result.Outcome outcome = Result.Outcome.ofCode(in.readInt());
-                add(request, new Result(outcome, KeptResult.decodeValue(in, large)), 0);
+                add(request, KeptResult.decode(in, large), 0);
             }
         }
         takeNewBytes();

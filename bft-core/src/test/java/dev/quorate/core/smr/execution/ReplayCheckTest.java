@@ -22,6 +22,7 @@ import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,7 +57,9 @@ class ReplayCheckTest {
         List<Result> results = Arrays.stream(values)
                 .map(value -> Result.ok(Bytes.wrap(value.getBytes(StandardCharsets.UTF_8))))
                 .toList();
-        check.onResults(new Event.Executed(AT, results, writes), areLast);
+        check.onResults(
+                new Event.Executed(AT, results, writes, Collections.nCopies(results.size(), Result.NO_WRITES)),
+                areLast);
         apply();
     }
 

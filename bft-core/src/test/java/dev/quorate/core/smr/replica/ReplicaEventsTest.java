@@ -166,7 +166,15 @@ class ReplicaEventsTest extends TestParts {
         schedule(batch(1));
         Event.Spent spent = new Event.Spent(Map.of(CLIENT, 7_000L), Map.of(CLIENT, 7_000L), 0);
         on(new Event.Executed(
-                seq(1), ONE_RESULT, ChangedKeys.NONE, false, List.of(), Event.NO_DEADLINE, spent, Writes.NONE));
+                seq(1),
+                ONE_RESULT,
+                ChangedKeys.NONE,
+                false,
+                List.of(),
+                Event.NO_DEADLINE,
+                spent,
+                Writes.NONE,
+                List.of(Result.NO_WRITES)));
         assertThat(parts.serviceTimes.usage(CLIENT).totalNanos()).isEqualTo(7_000);
     }
 

@@ -331,7 +331,7 @@ public final class Grammar {
                 .distinct()
                 .toList());
         if (choices.departs("with only the digest of its result")) {
-            return new Answer(Optional.empty(), answer.digest());
+            return answer.digestOnly();
         }
         return choices.departs("with an error") ? Answer.whole(Result.error(Result.Outcome.SESSION_EVICTED)) : answer;
     }

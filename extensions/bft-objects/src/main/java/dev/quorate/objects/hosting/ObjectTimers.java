@@ -27,8 +27,6 @@ import java.util.function.Predicate;
  * new versions like any other. {@link MapTimers} orders the keys of all these entries by time.
  */
 public final class ObjectTimers implements TimerSource, Schedule {
-    private static final CallRules NO_BUDGET = new CallRules(Versions.newestLevel(), Limits.defaults());
-
     private final ObjectService service;
     private final HostedObjects objects;
     private final MapTimers schedule;
@@ -130,7 +128,8 @@ public final class ObjectTimers implements TimerSource, Schedule {
 
     /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
     private void changeField(Operation timer, Consumer<Table<?, Instant>> change) throws Exception {
-        service.serviceMap().transact(timer.withRules(NO_BUDGET), state -> objects.changeTimers(timer, state, change));
+        CallRules noBudget = new CallRules(timer.rules().level(), Limits.defaults());
+        service.serviceMap().transact(timer.withRules(noBudget), state -> objects.changeTimers(timer, state, change));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.objects.testing;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -38,13 +39,19 @@ class SplitTest {
         stamp(key, cluster -> {}, ofReplicas);
     }
 
+    /** At level 8, a call returns although its writes differ. */
     private static void stamp(String key, Consumer<TestCluster> then, Integer... ofReplicas) {
+        stampAtLevel(8, key, then, ofReplicas);
+    }
+
+    private static void stampAtLevel(int level, String key, Consumer<TestCluster> then, Integer... ofReplicas) {
         Iterator<Integer> stamps = List.of(ofReplicas).iterator();
         Supplier<ObjectService> services = () -> {
             int own = stamps.next();
             return ObjectService.of(Stamps.class, () -> new Stamper(own));
         };
-        try (TestCluster cluster = TestCluster.of(services).open()) {
+        try (TestCluster cluster =
+                TestCluster.of(services).versions(new Versions(level, 0)).open()) {
             ObjectClient.of(Stamps.class, cluster.client(0)).stamp(key);
             then.accept(cluster);
         }
@@ -63,6 +70,14 @@ class SplitTest {
                 .hasStackTraceContaining("have diverged")
                 .matches(e -> ((InvocationException) e).reason() == InvocationException.Reason.CLOSED);
         stamp("told", 1, 1, 2, 1);
+    }
+
+    @Test
+    @Tag("long")
+    void fromLevel9ACallWhoseWritesDifferWaitsToo() {
+        assertThatThrownBy(() -> stampAtLevel(9, "b", cluster -> {}, 1, 2, 3, 4))
+                .isInstanceOf(InvocationException.class)
+                .hasStackTraceContaining("Stamps.stamp by client 0");
     }
 
     @Test
