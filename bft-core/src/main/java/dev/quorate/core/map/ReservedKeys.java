@@ -22,13 +22,10 @@ public final class ReservedKeys {
     /** In key order. One may lie within another. */
     private final List<KeyRange> ranges = new ArrayList<>();
 
-    /** By prefix. */
-    private final Map<Bytes, Function<StateMap, Totals>> storedTotals = new TreeMap<>();
+    /** Measures the entries under each prefix. That is done once, and {@link Tree#tally} follows their changes. */
+    private final Map<Bytes, Function<StateMap, Totals>> measures = new TreeMap<>();
 
-    /** The entries whose totals are not stored. They are counted once, and {@link Tree#tally} follows their changes. */
-    private Optional<KeyRange> tallied = Optional.empty();
-
-    /** Their totals before the tally began; null until a service asks for the size of its map. */
+    /** The totals of all reserved entries before the tally began; null until a service asks for the size of its map. */
     private Totals beforeTally;
 
     /** Those of the last operation. They apply only without a host. */
@@ -38,19 +35,13 @@ public final class ReservedKeys {
 
     ReservedKeys() {}
 
-    /** Reserves a prefix whose entries record their own totals. To be called before the replica starts. */
-    public void reserve(Bytes prefix, Function<StateMap, Totals> totals) {
-        add(prefix);
-        storedTotals.put(prefix, totals);
-    }
-
-    /** Reserves a prefix whose entries, all in the given range, have to be counted. To be called once, before the replica starts. */
-    public void reserveAndCount(Bytes prefix, KeyRange entries) {
-        add(prefix);
-        tallied = Optional.of(entries);
-    }
-
-    private void add(Bytes prefix) {
+    /**
+     * To be called before the replica starts.
+     *
+     * @param measure finds the totals of the prefix's entries in the whole map
+     */
+    public void reserve(Bytes prefix, Function<StateMap, Totals> measure) {
+        measures.put(prefix, measure);
         ranges.add(KeyRange.withPrefix(prefix));
         ranges.sort(Comparator.comparing(KeyRange::from));
     }
@@ -87,42 +78,35 @@ public final class ReservedKeys {
 
     /** The prefix that hides a key from the running code, if any. */
     Optional<Bytes> prefixHiding(Bytes key) {
+        return prefixOf(key).filter(prefix -> isHiding());
+    }
+
+    boolean contains(Bytes key) {
+        return prefixOf(key).isPresent();
+    }
+
+    private Optional<Bytes> prefixOf(Bytes key) {
         for (KeyRange range : ranges) {
-            if (range.contains(key) && isHiding()) {
+            if (range.contains(key)) {
                 return Optional.of(range.from());
             }
         }
         return Optional.empty();
     }
 
-    boolean isTallied(Bytes key) {
-        return tallied.isPresent() && tallied.get().contains(key);
-    }
-
-    /** The totals of the hidden entries. No budget pays for this, because replicas count at different times. */
+    /** The totals of the hidden entries. No budget pays for this, because replicas measure at different times. */
     Totals hiddenIn(Tree tree) {
         if (!isHiding()) {
             return Totals.NONE;
         }
-        StateMap whole = Transaction.reading(tree, Budget.unlimited());
         if (beforeTally == null) {
-            beforeTally = tallied.map(range -> count(whole, range))
-                    .orElse(Totals.NONE)
+            StateMap whole = Transaction.reading(tree, Budget.unlimited());
+            beforeTally = measures.values().stream()
+                    .map(measure -> measure.apply(whole))
+                    .reduce(Totals.NONE, Totals::plus)
                     .minus(tree.tally());
         }
-        Totals all = beforeTally.plus(tree.tally());
-        for (Function<StateMap, Totals> stored : storedTotals.values()) {
-            all = all.plus(stored.apply(whole));
-        }
-        return all;
-    }
-
-    private static Totals count(StateMap map, KeyRange range) {
-        Totals all = Totals.NONE;
-        for (StateMap.Entry entry : map.range(range.from(), range.to())) {
-            all = all.plus(new Totals(1, entry.key().length() + entry.value().length()));
-        }
-        return all;
+        return beforeTally.plus(tree.tally());
     }
 
     /** Another state has replaced the map. */

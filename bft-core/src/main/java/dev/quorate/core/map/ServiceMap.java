@@ -213,7 +213,7 @@ public final class ServiceMap {
     /** Keeps the writes of a transaction, unless its body throws. */
     private <T> T commit(Transaction transaction, Pins.Pin beginning, Callable<T> body) throws Exception {
         Tree before = tree;
-        transaction.tally(reserved::isTallied);
+        transaction.tally(reserved::contains);
         try {
             T result = body.call();
             tree = transaction.end();

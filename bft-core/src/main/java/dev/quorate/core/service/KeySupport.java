@@ -4,7 +4,6 @@ import dev.quorate.core.CallKey;
 import dev.quorate.core.KeyedCalls;
 import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
-import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.wrapper.ServiceWrapper;
@@ -23,23 +22,13 @@ public final class KeySupport {
                 ServiceWrapper.find(service, MapService.class).map(found -> found);
         ReplicatedService keeper = onMap.orElse(service);
         boolean isHidden = operation.rules().has(Versions.Feature.HIDDEN_BOOKKEEPING);
-        if (isHidden
-                || onMap.isEmpty()) { // Otherwise MapService.execute refuses the key, unless KeyedCalls has removed it.
-            requireSupport(keeper, operation);
+        // Below level 9, MapService.execute refuses the key, unless KeyedCalls has removed it.
+        boolean needsProbe = isHidden || (onMap.isEmpty() && operation.rules().has(Versions.Feature.CHECKED_KEYS));
+        if (needsProbe && !answersProbe(keeper, operation)) {
+            KeyedCalls.requireNoKey(operation);
         }
         // The lookup of an outcome has no bytes that a wrapper could judge.
         return (isHidden && !KeyedCalls.hasKey(operation) ? keeper : service).execute(operation);
-    }
-
-    private static void requireSupport(ReplicatedService service, Operation operation)
-            throws OperationRefusedException {
-        try {
-            KeyedCalls.requireNoKey(operation);
-        } catch (OperationRefusedException refusal) {
-            if (!answersProbe(service, operation)) {
-                throw refusal;
-            }
-        }
     }
 
     /**

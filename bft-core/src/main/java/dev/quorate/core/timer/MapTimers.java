@@ -8,6 +8,7 @@ import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.core.map.ReservedKeys;
+import dev.quorate.core.map.Totals;
 import dev.quorate.crypto.Bytes;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -110,10 +111,12 @@ public final class MapTimers implements TimerSource {
         this.handler = Objects.requireNonNull(handler, "handler");
         service.fireTimersWith(this);
         service.serviceMap().whenReplaced(schedule::resetIndex);
-        KeyRange entries = new KeyRange(
-                entry(BY_KEY, Bytes.EMPTY),
-                KeyRange.withPrefix(entry(BY_TIME, Bytes.EMPTY)).to());
-        service.serviceMap().reserved().reserveAndCount(prefix, entries);
+        service.serviceMap().reserved().reserve(prefix, this::totalsIn);
+    }
+
+    private Totals totalsIn(StateMap whole) {
+        Optional<Bytes> end = KeyRange.withPrefix(entry(BY_TIME, Bytes.EMPTY)).to();
+        return Totals.of(whole.range(entry(BY_KEY, Bytes.EMPTY), end));
     }
 
     /**

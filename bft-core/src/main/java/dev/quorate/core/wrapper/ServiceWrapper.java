@@ -59,7 +59,7 @@ public abstract class ServiceWrapper implements ReplicatedService {
      *
      * <p>A wrapper that overrides {@link #execute} or {@link #read} must override this too, or it refuses everyone, since clients could
      * otherwise read around its filter. One that only logs or counts returns true. The answer must be deterministic, and may depend
-     * only on the arguments and on replicated state.
+     * only on the arguments, on the wrapper's own state and on the wrapped service's map.
      *
      * @throws OperationRefusedException to tell the client why not
      * @since 3.0
