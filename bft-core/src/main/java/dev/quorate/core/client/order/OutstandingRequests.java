@@ -279,11 +279,14 @@ final class OutstandingRequests {
     }
 
     /**
-     * Sends the requests in flight to a new primary. A former one may withhold them, or forward them one at a time.
+     * Sends the requests in flight to a new primary. A former one may withhold them, or forward them one at a time. That is not
+     * needed for one that a correct replica has executed.
      */
     void redirect(ReplicaId primary, List<ClientEffect> effects) {
         for (Outstanding request : byNumber.values()) {
-            if (request.state == State.IN_FLIGHT && !defers(request, List.of(primary))) {
+            if (request.state == State.IN_FLIGHT
+                    && request.agreed(links.quorums().weak()) == null
+                    && !defers(request, List.of(primary))) {
                 onResent(request);
                 effects.add(new ClientEffect.Send(primary, request.request));
             }

@@ -321,7 +321,6 @@ class ComplaintsTest {
         view = 1;
         RequestId first = new RequestId(ClientSteps.SELF, ClientSteps.SESSION, 1);
         effects.clear();
-        note(client.repliesTo(3, 0, first, Result.ok(Bytes.EMPTY)));
         IntStream.of(1, 2).forEach(replica -> note(client.repliesTo(replica, view, first, Result.ok(Bytes.EMPTY))));
         assertThat(effects).filteredOn(ClientEffect.Send.class::isInstance).hasSize(1);
 
