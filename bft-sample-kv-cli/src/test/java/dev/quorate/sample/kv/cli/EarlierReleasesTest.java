@@ -69,6 +69,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The clusters of {@code 0aec9265} are at level 7, in RocksDB, and were not restarted. They proved key-1 and read it from replica 1
  * alone, were backed up after key-15, and wrote key-19 last, with a receipt. They were killed two or three batches after a checkpoint.
+ *
+ * <p>Those of {@code 2cb2aa59} are like them, but at level 8, and without the local read. {@code 2cb2aa59-pbft-level-7} is
+ * {@code 406e7bef-pbft} after that release had raised it to level 7.
  */
 class EarlierReleasesTest {
     /** Entries that take two steps of a migration. */
@@ -119,7 +122,10 @@ class EarlierReleasesTest {
                 "level-7-pbft",
                 "level-7-minbft",
                 "0aec9265-pbft",
-                "0aec9265-minbft"
+                "0aec9265-minbft",
+                "2cb2aa59-pbft",
+                "2cb2aa59-minbft",
+                "2cb2aa59-pbft-level-7"
             })
     @FirstCasesInGate(3)
     void allIsThereAtTheNewestLevelAndAfterAKill(String release) throws Exception {
@@ -297,7 +303,7 @@ class EarlierReleasesTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"0aec9265-pbft", "0aec9265-minbft"})
+    @ValueSource(strings = {"0aec9265-pbft", "0aec9265-minbft", "2cb2aa59-pbft", "2cb2aa59-minbft"})
     void theEvidenceVerifiesAndTheBackupIsRestored(String release) throws Exception {
         String old = unpack(release).path().toString();
         assertThat(output("check-proof", old, old + "/sample.proof")).contains("key-1", "value 1");
@@ -319,7 +325,7 @@ class EarlierReleasesTest {
         KvFolder folder = unpack(release);
         Path pin = directory.resolve("trusted-replica-1.txt");
         Files.copy(pin, directory.resolve("trusted-replica-2.txt"));
-        start(folder);
+        startServing(folder);
         try (KvClient kv = connect(folder)) {
             requireAllThatWasWritten(kv);
         }
