@@ -132,7 +132,10 @@ class ServiceVersionsTest {
     @EnumSource
     @Tag("long")
     void aReplicaWhoseCodeIsTooOldStopsAndSaysSo(Protocol protocol) {
-        try (TestCluster cluster = TestCluster.of(Cents::new).protocol(protocol).open()) {
+        try (TestCluster cluster = TestCluster.of(Cents::new)
+                .versions(Versions.newest(0))
+                .protocol(protocol)
+                .open()) {
             cluster.stop(1);
             cluster.start(1, new Euros());
             add(cluster, 1);

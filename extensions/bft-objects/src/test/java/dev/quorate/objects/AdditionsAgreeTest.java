@@ -3,6 +3,7 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.objects.evolution.Defaults;
 import dev.quorate.objects.evolution.KnownAs;
 import dev.quorate.objects.evolution.SinceVersion;
@@ -40,15 +41,15 @@ class AdditionsAgreeTest {
         }
     }
 
-    private static <T> T client(Class<T> type, ObjectService service) {
+    private static <T> T client(Class<T> type, ReplicatedService service) {
         return ObjectClient.of(type, LocalClient.of(service));
     }
 
     @Test
     void aCacheDoesNotKeepAComponentThatWasNeverStored() throws Exception {
-        ObjectService service = ObjectService.of(Deals.class, CachedDeals::new);
+        AtVersion service = new AtVersion(0, ObjectService.of(Deals.class, CachedDeals::new));
         client(Deals.class, service).open();
-        service.serviceVersions(0, 1).migrateToVersion(1);
+        service.raise();
 
         assertThat(client(Deals.class, service).last().fee()).isEmpty();
     }
@@ -142,7 +143,7 @@ class AdditionsAgreeTest {
 
     @Test
     void defaultsAreLimitedOnceEveryReplicaHasThem() {
-        Hall before = client(Hall.class, ObjectService.of(Hall.class, Theatre::new));
+        Hall before = client(Hall.class, new AtVersion(0, ObjectService.of(Hall.class, Theatre::new)));
         Hall after =
                 client(Hall.class, ObjectService.of(Hall.class, Theatre::new).serviceVersions(0, 1));
         List<Row> rows = Collections.nCopies(251, new Row(1));

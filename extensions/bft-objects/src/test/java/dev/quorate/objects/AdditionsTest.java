@@ -179,7 +179,8 @@ class AdditionsTest {
     }
 
     private final ObjectService service = newCode();
-    private final LocalClient client = LocalClient.of(service);
+    private final AtVersion cluster = new AtVersion(0, service);
+    private final LocalClient client = LocalClient.of(cluster);
     private final Old.Shop oldClient = ObjectClient.of(Old.Shop.class, client);
     private final New.Shop newClient = ObjectClient.of(New.Shop.class, client);
 
@@ -196,14 +197,10 @@ class AdditionsTest {
                 .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
     }
 
-    /** A {@link LocalClient} runs it in version 0 until it is {@linkplain #raise raised}. */
     private static ObjectService newCode() {
         return ObjectService.of(New.Shop.class, NewShop::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
-    }
-
-    private static void raise(ObjectService service, int version) throws Exception {
-        service.serviceVersions(0, version).migrateToVersion(version);
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)))
+                .serviceVersions(0, 2);
     }
 
     private static String outcome(BftClient client, byte[] call) {
@@ -243,9 +240,9 @@ class AdditionsTest {
         newClient.put(ITEM, Set.of());
         ObjectService restored = newCode();
         TwoReplicas.restore(restored, TwoReplicas.state(service));
-        for (ObjectService each : List.of(service, restored)) {
-            raise(each, 1);
-            raise(each, 2);
+        for (AtVersion each : List.of(cluster, new AtVersion(0, restored))) {
+            each.raise();
+            each.raise();
             assertThat(ObjectClient.of(New.Shop.class, LocalClient.of(each)).all())
                     .isEqualTo(List.of(ITEM, ITEM, ITEM, ITEM));
         }
@@ -257,7 +254,7 @@ class AdditionsTest {
         for (New.Item item : items) {
             assertThatThrownBy(() -> newClient.put(item, Set.of())).hasMessageContaining("raise the service version");
         }
-        raise(service, 1);
+        cluster.raise();
         for (New.Item item : items) {
             assertThat(newClient.put(item, Set.of())).isEqualTo(withFee(item));
             assertThat(newClient.all()).filteredOn(withFee(item)::equals).hasSize(3);
@@ -275,7 +272,7 @@ class AdditionsTest {
 
     @Test
     void anOldClientWorksUntilItMeetsANewCase() throws Exception {
-        raise(service, 1);
+        cluster.raise();
         assertThat(oldClient.put(OLD_ITEM, Set.of())).isEqualTo(OLD_ITEM);
         newClient.put(item(New.Tag.A, new New.Held()), Set.of());
         assertThatThrownBy(oldClient::all).hasMessageContainingAll("Shop.all has run", "Held", "Upgrade the client");
@@ -287,14 +284,14 @@ class AdditionsTest {
             assertThatThrownBy(() -> newClient.deny(ITEM))
                     .isInstanceOfSatisfying(
                             New.Denied.class, denied -> assertThat(denied.item).isEqualTo(ITEM));
-            raise(service, next);
+            cluster.raise();
         }
     }
 
     @Test
     void aNewClientRepeatsTheKeyedCallOfAnOldOneAfterTheRaise() throws Exception {
         ObjectClient.of(Old.Shop.class, new CallKey("a").on(client)).put(OLD_ITEM, Set.of());
-        raise(service, 1);
+        cluster.raise();
         assertThat(ObjectClient.of(New.Shop.class, new CallKey("a").on(client)).put(ITEM, Set.of()))
                 .isEqualTo(ITEM);
         assertThat(newClient.all()).hasSize(3);
@@ -302,12 +299,16 @@ class AdditionsTest {
 
     @Test
     void theJournalShowsEachCallWithTheTypesThatWereInForce() throws Exception {
-        ObjectService audited = ObjectService.of(New.Shop.class, NewShop::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
+        AtVersion audited = new AtVersion(
+                0,
+                ObjectService.of(New.Shop.class, NewShop::new)
+                        .withJournal(JournalRules.since(0)
+                                .keptFor(Duration.ofDays(30))
+                                .readableBy(any -> true)));
         LocalClient auditor = LocalClient.of(audited);
         Old.Shop shop = ObjectClient.of(Old.Shop.class, auditor);
         shop.put(OLD_ITEM, Set.of());
-        raise(audited, 1);
+        audited.raise();
         shop.put(OLD_ITEM, Set.of());
 
         assertThat(Journal.read(auditor, 0).join().entries())

@@ -75,12 +75,12 @@ class FieldWritesTest {
             fields -> fields.map.put("k", new ArrayList<>(List.of(1L))));
 
     private static Supplier<ObjectService> service(Consumer<Fields> edit) {
-        return () -> ObjectService.of(Editor.class, () -> new Fields(edit));
+        return () -> ObjectService.of(Editor.class, () -> new Fields(edit)).serviceVersions(0, 1);
     }
 
     private static Writes writesOf(Consumer<Fields> edit) {
         ObjectService service = service(edit).get();
-        ObjectClient.of(Editor.class, LocalClient.of(service)).write();
+        ObjectClient.of(Editor.class, LocalClient.of(new AtVersion(0, service))).write();
         return service.serviceMap().takeWrites();
     }
 

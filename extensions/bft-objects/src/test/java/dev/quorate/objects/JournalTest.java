@@ -65,9 +65,6 @@ class JournalTest {
 
         @ReadOnly
         long filed();
-
-        @SinceVersion(5)
-        default void later() {}
     }
 
     /** What a client may make up. */
@@ -108,6 +105,11 @@ class JournalTest {
         public long filed() {
             return filed;
         }
+    }
+
+    interface Later {
+        @SinceVersion(5)
+        void later();
     }
 
     private static final Signature FILE = Signature.of(Desk.class).get(0);
@@ -524,8 +526,9 @@ class JournalTest {
         ObjectService old = ObjectService.of(Desk.class, Clerk::new);
         ObjectService next = service(JournalRules.since(1).keptFor(Duration.ofDays(30)));
         for (ObjectService each : List.of(old, next)) {
-            runs(LocalClient.of(each), file("a"));
-            assertThatThrownBy(() -> entries(LocalClient.of(each))).hasMessageContaining("keeps no journal");
+            LocalClient before = LocalClient.of(new AtVersion(0, each));
+            runs(before, file("a"));
+            assertThatThrownBy(() -> entries(before)).hasMessageContaining("keeps no journal");
         }
         assertThat(TwoReplicas.state(next)).isEqualTo(TwoReplicas.state(old));
         assertThat(next.declarations(0)).isEqualTo(old.declarations(0));
@@ -538,9 +541,10 @@ class JournalTest {
         assertThatThrownBy(() -> old.requireCompatibleWith(next.description()))
                 .hasMessageContaining("call withJournal");
 
-        LocalClient client = LocalClient.of(
-                next.withJournal(JournalRules.since(2).readableBy(any -> true)).serviceVersions(0, 2));
-        assertThatThrownBy(ObjectClient.of(Desk.class, client)::later).hasMessageContaining("no such method");
+        LocalClient client = LocalClient.of(new AtVersion(
+                2,
+                next.withJournal(JournalRules.since(2).readableBy(any -> true)).and(Later.class, () -> () -> {})));
+        assertThatThrownBy(ObjectClient.of(Later.class, client)::later).hasMessageContaining("no such method");
         assertThat(entries(client))
                 .as("code without that method writes the same")
                 .map(JournalEntry::method)

@@ -155,11 +155,9 @@ class SideBySideTest {
     }
 
     @Test
-    void aMarkBeyondTheDeclaredVersionsIsWarnedOf() {
-        assertThat(ServiceLog.during(() -> versioned.requireSideBySideWith(first.description(), 0)))
-                .doesNotContain("Accounts.freeze");
-        assertThat(ServiceLog.during(() -> ObjectService.of(Later.Accounts.class, WithVersion::new)
-                        .requireSideBySideWith(first.description(), 0)))
-                .contains("Accounts.freeze", "serviceVersions");
+    void aMarkBeyondTheDeclaredVersionsIsRefused() {
+        assertThatThrownBy(() -> ObjectService.of(Later.Accounts.class, WithVersion::new)
+                        .requireSideBySideWith(first.description(), 0))
+                .hasMessageContainingAll("Accounts.freeze", "serviceVersions");
     }
 }

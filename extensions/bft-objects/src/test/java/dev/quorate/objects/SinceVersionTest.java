@@ -171,8 +171,8 @@ class SinceVersionTest {
     @Test
     void aKeyedCallOfAMethodThatOnlyTheNewCodeKnowsLeavesBothInTheSameState() throws IOException {
         List<Bytes> states = new ArrayList<>();
-        for (ObjectService service : List.of(oldCode(), withObject().serviceVersions(0, 0))) {
-            BftClient client = new CallKey("a").on(LocalClient.of(service, CallRules.newest()));
+        for (ObjectService service : List.of(oldCode(), withObject())) {
+            BftClient client = new CallKey("a").on(LocalClient.of(new AtVersion(0, service)));
 
             assertThatThrownBy(ObjectClient.of(Audit.class, client)::migrations)
                     .isInstanceOf(InvocationException.class);

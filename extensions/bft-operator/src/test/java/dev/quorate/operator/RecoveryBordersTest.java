@@ -8,6 +8,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.operator.backup.RecoverCommand;
@@ -43,6 +44,7 @@ class RecoveryBordersTest {
     private TestClusterBuilder cluster(Protocol protocol) {
         return TestCluster.of(() -> new Notebook(0))
                 .protocol(protocol)
+                .versions(Versions.newest(0))
                 .clients(3)
                 .limit(Limit.CHECKPOINT_INTERVAL, 4)
                 .limit(Limit.WINDOW, 16)

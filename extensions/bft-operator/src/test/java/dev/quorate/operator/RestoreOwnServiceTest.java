@@ -13,6 +13,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import java.io.IOException;
@@ -144,7 +145,10 @@ class RestoreOwnServiceTest {
     }
 
     private TestClusterBuilder cluster(Supplier<Journal> service, String folder) {
-        return TestCluster.of(service).limit(Limit.CHECKPOINT_INTERVAL, 8).folder(directory.resolve(folder));
+        return TestCluster.of(service)
+                .versions(Versions.newest(0))
+                .limit(Limit.CHECKPOINT_INTERVAL, 8)
+                .folder(directory.resolve(folder));
     }
 
     private static String call(TestCluster cluster, String operation) throws Exception {

@@ -39,10 +39,10 @@ public final class OldLevels {
         }
     }
 
-    /** Sets the level of a cluster that has never been started. */
+    /** Gives a cluster that has never been started this level, and service version 0. */
     public static void set(TestCluster cluster, int level) {
         ClusterConfig config = cluster.config();
-        Versions versions = new Versions(level, config.versions().service());
+        Versions versions = new Versions(level, 0);
         try {
             DurableWrite.FOLDER_FILE.replace(
                     cluster.folder().configFile(), config.withVersions(versions).toYaml());

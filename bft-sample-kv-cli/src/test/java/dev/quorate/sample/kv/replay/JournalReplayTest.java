@@ -203,7 +203,7 @@ class JournalReplayTest {
     void entriesFromBeforeLevel6AndOfAnotherClusterAreRefused() throws Exception {
         try (TestCluster cluster = TestCluster.of(() -> OldLevels.writingAt(5, 0, Bank.service(false)))
                 .replicas(1)
-                .versions(new Versions(7, 0))
+                .versions(new Versions(Versions.oldestLevel(), 0))
                 .open()) {
             Production production = new Production(cluster.folder(), cluster.client(0));
             Path early = production.backUp(directory.resolve("early"));

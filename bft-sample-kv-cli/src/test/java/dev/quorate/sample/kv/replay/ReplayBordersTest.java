@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.Agreed;
 import dev.quorate.objects.Guarded;
 import dev.quorate.objects.JournalReplay;
@@ -23,6 +23,7 @@ import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.testing.OldLevels;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -151,18 +152,21 @@ class ReplayBordersTest {
 
     @BeforeEach
     void start() throws Exception {
-        start(Versions.newest(0), "backup");
+        cluster = builder().open();
+        connect();
+        backup = production.backUp(directory.resolve("backup"));
     }
 
-    private void start(Versions versions, String backupName) throws Exception {
-        cluster = TestCluster.of(ReplayBordersTest::service)
+    private static TestClusterBuilder builder() {
+        return TestCluster.of(ReplayBordersTest::service)
                 .replicas(1)
                 .clientNames("owner", "stranger")
-                .versions(versions)
-                .open();
+                .versions(Versions.newest(0));
+    }
+
+    private void connect() {
         production = new Production(cluster.folder(), cluster.client(0));
         diary = ObjectClient.of(Diary.class, cluster.client(0));
-        backup = production.backUp(directory.resolve(backupName));
     }
 
     @AfterEach
@@ -190,14 +194,20 @@ class ReplayBordersTest {
     @Test
     void aTimerThatFailsAtLevel8StaysSetInAReplayFromLevel7() throws Exception {
         cluster.close();
-        start(new Versions(7, 0), "of-level-7");
-        cluster.change(ClusterChange::raiseLevel);
+        cluster = OldLevels.open(builder(), 7);
+        cluster.change(change -> change.limit(Limit.PIPELINE_DEPTH, 3)); // So that the store has a state.
+        cluster.killAll();
+        Path old = directory.resolve("of-level-7");
+        Production.run("backup", cluster.folder().path(), old, "--stores");
+        cluster.startAll();
+        OldLevels.raiseIfAwaited(cluster);
+        connect();
         long set = diary.remind(new Alarm("after a note", Tone.LOUD));
         cluster.await("a retry", () -> cluster.replica(0).status().executed().value() > set + 1);
         diary.write(new Note(Set.of("note")));
         Patience.eventually().until(() -> diary.lines().size() == 2);
 
-        assertReplaysFrom(backup);
+        assertReplaysFrom(old);
     }
 
     @Test

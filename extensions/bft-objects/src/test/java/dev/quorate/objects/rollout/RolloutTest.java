@@ -8,6 +8,7 @@ import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.AtVersion;
 import dev.quorate.objects.DecodedCall;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.LocalClient;
@@ -34,14 +35,15 @@ class RolloutTest {
 
     @Test
     void theIndexFillsInStepsBetweenCalls() throws Exception {
-        ObjectService service = Next.service().serviceVersions(0, 0);
+        ObjectService service = Next.service();
         service.requireSideBySideWith(Deployed.service().description(), 0);
-        LocalClient client = LocalClient.of(service);
+        AtVersion cluster = new AtVersion(0, service);
+        LocalClient client = LocalClient.of(cluster);
         Next.Escrows escrows = ObjectClient.of(Next.Escrows.class, client);
         escrows.open(Collections.nCopies(300, SAME));
         assertThatThrownBy(() -> escrows.ofPayee("ann", 0)).hasMessageContaining("raise the service version");
 
-        service.serviceVersions(0, 1).migrateToVersion(1);
+        cluster.raise();
         escrows.open(List.of(WITH_FEE));
         assertThat(escrows.ofPayee("ann", 0)).isEmpty();
         client.advance(Duration.ofMillis(10));
