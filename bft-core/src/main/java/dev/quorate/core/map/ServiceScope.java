@@ -3,11 +3,8 @@ package dev.quorate.core.map;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
-import dev.quorate.core.MapService;
 import dev.quorate.core.OperationRefusedException;
-import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
-import dev.quorate.core.wrapper.ServiceWrapper;
 import java.util.Optional;
 
 /**
@@ -17,19 +14,19 @@ import java.util.Optional;
 public final class ServiceScope {
     private static final ScopedValue<ServiceScope> CURRENT = ScopedValue.newInstance();
 
-    // These texts are replicated results, so they must not change.
-    private static final String FORBIDDEN =
-            "The service's wrapper does not let this client watch, page or prove these keys";
-    private static final String CANNOT_DECIDE =
-            "The service's wrapper cannot decide who may page and prove. Let it extend ServiceWrapper, and override mayWatch";
+    /** The say of the wrappers around a map. */
+    @FunctionalInterface
+    public interface Wrappers {
+        /** Refuses a client that may not watch, page or prove these keys of that map. */
+        void requireMayWatch(ServiceMap map, ClientId client, KeyRange range) throws OperationRefusedException;
+    }
 
-    private final ReplicatedService service;
+    private final Wrappers wrappers;
     private final CallWrites writes = new CallWrites();
     private CallRules rules;
 
-    /** @param service the outermost service */
-    public ServiceScope(ReplicatedService service) {
-        this.service = service;
+    public ServiceScope(Wrappers wrappers) {
+        this.wrappers = wrappers;
     }
 
     /** Runs code that calls the service. */
@@ -55,21 +52,9 @@ public final class ServiceScope {
         return CURRENT.isBound() ? Optional.of(CURRENT.get().rules) : Optional.empty();
     }
 
-    /** Refuses a client unless every wrapper around the map lets it see these keys. */
     static void requireWrappersAllow(ServiceMap map, ClientId client, KeyRange range) throws OperationRefusedException {
-        if (rules().filter(inForce -> inForce.has(Versions.Feature.WRAPPERS_DECIDE))
-                .isEmpty()) {
-            return;
-        }
-        ReplicatedService layer = CURRENT.get().service;
-        while (layer instanceof ServiceWrapper wrapper) {
-            if (!wrapper.mayWatch(client, range)) {
-                throw new OperationRefusedException(FORBIDDEN);
-            }
-            layer = wrapper.wrapped();
-        }
-        if (!(layer instanceof MapService owner && owner.serviceMap().equals(map))) {
-            throw new OperationRefusedException(CANNOT_DECIDE);
+        if (CURRENT.isBound() && CURRENT.get().rules.has(Versions.Feature.WRAPPERS_DECIDE)) {
+            CURRENT.get().wrappers.requireMayWatch(map, client, range);
         }
     }
 }

@@ -7,6 +7,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.map.UncontainedError;
+import dev.quorate.core.service.WrapperChain;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.call.Call;
@@ -85,8 +86,9 @@ final class RestoredTwin {
 
         restored.restore(
                 new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
-        Outcome actual = Outcome.of(
-                () -> new ServiceScope(restored).call(operation.rules(), () -> restored.transact(operation)));
+        // In a scope of its own, or its writes would enter the live service's reply.
+        Outcome actual = Outcome.of(() -> new ServiceScope(new WrapperChain(restored))
+                .call(operation.rules(), () -> restored.transact(operation)));
         Optional<Call> call = live.objects().call(operation.bytes());
         if (operation.isTimer()) {
             compare(

@@ -12,6 +12,7 @@ import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.service.KeySupport;
 import dev.quorate.core.service.UnsavedState;
+import dev.quorate.core.service.WrapperChain;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.objects.LocalClient;
@@ -75,7 +76,7 @@ public final class LocalHost {
 
     /** Runs code that calls the service, whose map needs to know the rules and the wrappers. */
     public <T, X extends Exception> T inScope(ScopedValue.CallableOp<T, X> code) throws X {
-        return new ServiceScope(service).call(rules, code);
+        return new ServiceScope(new WrapperChain(service)).call(rules, code);
     }
 
     public void requireOpen() {
