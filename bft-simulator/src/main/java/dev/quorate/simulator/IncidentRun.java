@@ -107,7 +107,7 @@ final class IncidentRun {
                 .filter(replica -> replica.nature().lies())
                 .count();
         if (incident.splits() && SplitWritesChecker.appliesTo(newest, liars)) {
-            world.check(new SplitWritesChecker(history));
+            world.check(new SplitWritesChecker(history::isRemedied));
         }
         world.expectSplit(at -> code.hasSplit(at) && !history.isRemedied());
         world.observe(observation -> {

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * A poison request that splits the replicas returns the same result everywhere, but writes other data in each process, as code that
@@ -25,13 +26,13 @@ public final class SplitWritesChecker implements Checker {
 
     private record Ticket(ClientId client, long session, long ticket) {}
 
-    private final RevisedHistory history;
+    private final BooleanSupplier isRemedied;
 
     /** Looked up only. */
     private final Set<Ticket> poisoned = new HashSet<>();
 
-    public SplitWritesChecker(RevisedHistory history) {
-        this.history = history;
+    public SplitWritesChecker(BooleanSupplier isRemedied) {
+        this.isRemedied = isRemedied;
     }
 
     /** Whether replies cover writes, and every quorum has two correct replicas. Otherwise liars can make one side a quorum. */
@@ -49,7 +50,7 @@ public final class SplitWritesChecker implements Checker {
         } else if (observation instanceof Observation.Completed done
                 && done.result().outcome() == Result.Outcome.OK
                 && poisoned.contains(new Ticket(done.client(), done.session(), done.ticket()))
-                && !history.isRemedied()) {
+                && !isRemedied.getAsBoolean()) {
             return Optional.of(Invariant.REPLY_QUORUM.violated(done.client()
                     + " accepts the result of a call for which no two replicas have written the same data."));
         }
