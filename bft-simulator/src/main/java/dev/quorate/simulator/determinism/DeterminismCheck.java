@@ -21,7 +21,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Replays the runs of one simulation, first in this JVM and then in others, and collects what stayed unchecked. Not thread-safe. */
+/**
+ * Replays the runs of one simulation, first in this JVM and then in others. It throws an {@link AssertionError} if no other JVM can
+ * replay them, and collects remarks on what else stayed unchecked. Not thread-safe.
+ */
 public final class DeterminismCheck {
     private static final Duration BASE_TIMEOUT = Duration.ofMinutes(1);
 
@@ -51,18 +54,17 @@ public final class DeterminismCheck {
                 .filter(module -> ModuleLayer.boot().findModule(module).isEmpty())
                 .toList();
         if (usesChildren && !missing.isEmpty()) {
-            skip("this JVM lacks a module. Start it with --add-modules " + String.join(",", missing));
-            return new Group(words, Optional.empty());
+            throw notCompared("this JVM lacks a module. Start it with --add-modules " + String.join(",", missing));
         }
         try {
             return new Group(words, usesChildren ? Optional.of(new ObjectCopy(subject)) : Optional.empty());
         } catch (IOException e) {
-            skip("its factory cannot be copied: " + e.getMessage() + ". Let the factory capture only plain values");
-            return new Group(words, Optional.empty());
+            throw notCompared(
+                    "its factory cannot be copied: " + e.getMessage() + ". Let the factory capture only plain values");
         }
     }
 
-    /** Returns a remark for each comparison that could not be made. */
+    /** Returns a remark for each trait or variable that could not be varied. */
     public List<String> unchecked() {
         return List.copyOf(unchecked);
     }
@@ -86,8 +88,8 @@ public final class DeterminismCheck {
         return remarks;
     }
 
-    private void skip(String reason) {
-        unchecked.add("The service is unchecked for differences between machines, because " + reason
+    private static AssertionError notCompared(String reason) {
+        return new AssertionError("The service cannot be checked for differences between machines, because " + reason
                 + ". To skip this check, call inOneJvm()");
     }
 
@@ -139,14 +141,13 @@ public final class DeterminismCheck {
             try {
                 return copy.isEmpty() || recordings.isEmpty() ? Optional.empty() : compareWith(copy.get());
             } catch (IOException | TimeoutException e) {
-                skip("its replay failed: " + e.getMessage() + omissions());
+                throw notCompared("its replay failed: " + e.getMessage() + omissions());
             } catch (SecurityException | UnsupportedOperationException | InvalidPathException | LinkageError e) {
-                skip("no child JVM can start: " + e);
+                throw notCompared("no child JVM can start: " + e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                skip("the test was interrupted");
+                throw notCompared("the test was interrupted");
             }
-            return Optional.empty();
         }
 
         private Optional<Failure> compareWith(ObjectCopy factory)
@@ -162,12 +163,11 @@ public final class DeterminismCheck {
                             ChildJvm.run(new ChildReplay.Task(factory, runs, machine, properties, enums), timeout),
                     unchecked::add);
             Optional<Comparison.Finding> finding = comparison.find();
-            if (finding.isEmpty()) {
-                comparison
-                        .departure()
-                        .ifPresent(at -> skip("its copy in a child JVM behaves differently in " + describe(at)
-                                + " Static fields are not copied, so pass configuration through the factory"
-                                + omissions()));
+            if (finding.isEmpty() && comparison.departure().isPresent()) {
+                throw notCompared("its copy in a child JVM behaves differently in "
+                        + describe(comparison.departure().get())
+                        + " Static fields are not copied, so pass configuration through the factory"
+                        + omissions());
             }
             return finding.map(found -> new Failure(
                     found.difference().run(),

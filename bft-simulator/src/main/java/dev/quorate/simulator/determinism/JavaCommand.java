@@ -31,6 +31,10 @@ final class JavaCommand {
     private static final Set<String> OPTION_VARIABLES =
             Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
+    /** The packages whose final fields a child sets, to imitate a machine or to rebuild an {@link ObjectCopy} (JEP 500). */
+    private static final List<String> OPENED_PACKAGES =
+            List.of("java.net", "java.text", "java.time.format", "java.time.temporal", "java.util");
+
     private final Machine machine;
     private final Path directory;
     private final Path optionFile;
@@ -43,6 +47,7 @@ final class JavaCommand {
         List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
         List<String> options = new ArrayList<>(List.of(
                 "-XX:+IgnoreUnrecognizedVMOptions",
+                "--enable-final-field-mutation=ALL-UNNAMED",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:CICompilerCount=1",
@@ -53,6 +58,7 @@ final class JavaCommand {
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
                 classPath(own)));
+        OPENED_PACKAGES.forEach(name -> options.add("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
         own.stream().filter(INHERITED_OPTIONS.asMatchPredicate()).forEach(options::add);
         options.addAll(machine.options());
         if (machine.has(Machine.Trait.CLOCK)) {

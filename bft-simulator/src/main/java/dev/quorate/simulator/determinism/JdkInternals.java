@@ -94,7 +94,7 @@ final class JdkInternals {
 
     /** Replaces the map behind {@link System#getenv()}. Except on Windows, {@link System#getenv(String)} reads it too. */
     static void setEnvironment(Map<String, String> variables) throws ReflectiveOperationException {
-        open(System.getenv().getClass().getDeclaredField("m")).set(System.getenv(), variables);
+        setFinal(System.getenv().getClass().getDeclaredField("m"), System.getenv(), variables);
     }
 
     /** Sets what {@link InetAddress#getLocalHost} returns. */
@@ -102,7 +102,13 @@ final class JdkInternals {
         Field cache = open(InetAddress.class.getDeclaredField("cachedLocalHost"));
         Object entry = open(cache.getType().getDeclaredConstructor(String.class, InetAddress.class))
                 .newInstance(host.getHostName(), host);
-        open(cache.getType().getDeclaredField("expiryTime")).set(entry, System.nanoTime() + Long.MAX_VALUE / 2);
+        setFinal(cache.getType().getDeclaredField("expiryTime"), entry, System.nanoTime() + Long.MAX_VALUE / 2);
         cache.set(null, entry);
+    }
+
+    /** From Java 26 on, a final field can be set only if its package is really open, as {@link JavaCommand} arranges. */
+    private static void setFinal(Field field, Object owner, Object value) throws IllegalAccessException {
+        field.setAccessible(true);
+        field.set(owner, value);
     }
 }

@@ -25,7 +25,7 @@ record Machine(boolean isEast, List<Trait> traits, List<Variables.Value> variabl
                         + " varies between processes, such as random numbers or the exact time. Use sorted or linked collections, and no threads"),
         CLOCK("the machine's clock. Use the agreed time, and nothing that fails if a call takes long"),
         LOCALE("the default locale. Pass Locale.ROOT"),
-        TIME_ZONE("the default time zone. Name a zone, such as ZoneOffset.UTC"),
+        TIME_ZONE("the default time zone. Use a fixed offset, such as ZoneOffset.UTC"),
         CHARSET("the default charset. Pass StandardCharsets.UTF_8"),
         LINE_SEPARATOR("the line separator. Write \\n instead of %n, println or lineSeparator()"),
         PROCESSORS("the heap size, the number of processors, or a parallel stream. Use only the calling thread"),

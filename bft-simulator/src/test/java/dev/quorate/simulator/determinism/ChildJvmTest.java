@@ -44,10 +44,11 @@ class ChildJvmTest {
         return Simulation.of(services, SimService::randomOperation).mild().replicas(4);
     }
 
-    private static void assertUnchecked(Supplier<ReplicatedService> services, String reason) {
-        Simulation simulation = simulation(services);
-        simulation.requireHolds(1);
-        assertThat(simulation.remarks()).singleElement().asString().contains("unchecked", reason);
+    private static void assertFailsUnlessInOneJvm(Supplier<ReplicatedService> services, String reason) {
+        assertThatThrownBy(() -> simulation(services).requireHolds(1))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContainingAll("cannot be checked", reason, "inOneJvm()");
+        simulation(services).inOneJvm().requireHolds(1);
     }
 
     @Test
@@ -59,21 +60,22 @@ class ChildJvmTest {
     }
 
     @Test
-    void withoutAJavaCommandTheServiceIsUnchecked(@TempDir Path empty) {
+    void withoutAJavaCommandTheSimulationFails(@TempDir Path empty) {
         simulation(Zones::new).inOneJvm().requireHolds(1); // The JDK loads what it needs from its true home.
         String home = System.setProperty("java.home", empty.toString());
         try {
-            assertUnchecked(Zones::new, "Cannot run program");
+            assertFailsUnlessInOneJvm(Zones::new, "Cannot run program");
         } finally {
             System.setProperty("java.home", home);
         }
     }
 
     @Test
-    void aFactoryThatNeedsAResourceIsUnchecked() {
+    void aFactoryThatNeedsAResourceFailsTheSimulation() {
         Thread thread = new Thread(() -> {});
 
-        assertUnchecked(() -> thread.isAlive() ? new SimService() : new Zones(), "cannot be copied: java.lang.Thread");
+        assertFailsUnlessInOneJvm(
+                () -> thread.isAlive() ? new SimService() : new Zones(), "cannot be copied: java.lang.Thread");
     }
 
     @Test

@@ -259,14 +259,11 @@ class MachineDifferencesTest {
     }
 
     @Test
-    void aServiceWhoseCopyLacksStaticConfigurationIsUnchecked() {
+    void aServiceWhoseCopyLacksStaticConfigurationFails() {
         configured = "by the test";
         Simulation simulation = simulation(() -> service(Place.ENTRY, (text, time) -> configured));
-        simulation.requireHolds(1);
 
-        assertThat(simulation.remarks())
-                .singleElement()
-                .asString()
-                .contains("unchecked", "Static fields are not copied");
+        assertThatThrownBy(() -> simulation.requireHolds(1))
+                .hasMessageContainingAll("cannot be checked", "Static fields are not copied");
     }
 }

@@ -124,7 +124,10 @@ final class ExceptionClass {
     Exception withFields(Exception made, List<Object> values) {
         for (int i = 0; i < fields.size(); i++) {
             try {
-                fields.get(i).set(made, values.get(i));
+                // From Java 26 on, setting a final field prints a warning.
+                if (!Objects.deepEquals(fields.get(i).get(made), values.get(i))) {
+                    fields.get(i).set(made, values.get(i));
+                }
             } catch (IllegalAccessException e) {
                 throw new IllegalStateException(fields.get(i) + " was opened", e);
             }
