@@ -13,7 +13,8 @@ import java.util.Optional;
  * its state may depend only on its previous state and the {@link Operation}. They must not depend on the clock or randomness (the
  * operation provides both), the iteration order of hash maps, other threads, or external input (see {@link PredictingService}).
  *
- * <p>Static fields are not replicated, so a replica refuses a service whose class has mutable static collections or counters.
+ * <p>A replica checks the code at startup, and refuses a service that can reach such inputs, or that reads changing state which its
+ * snapshot does not save.
  *
  * <p>A running replica calls the service from a single thread, unless a method states otherwise. Methods may be slow, but the
  * replica executes nothing else meanwhile.

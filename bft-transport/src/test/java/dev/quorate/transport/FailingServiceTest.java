@@ -15,6 +15,7 @@ import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.View;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalEffectsOnly;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -115,6 +116,7 @@ class FailingServiceTest {
     }
 
     /** Counts, and gets stuck or fails at two numbers. */
+    @LocalEffectsOnly
     private final class Failing implements ReplicatedService {
         private final Counter counter = new Counter();
 

@@ -30,6 +30,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Counter;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -308,6 +309,7 @@ class LifecycleTest {
                         List.of(Operation.of(new ClientId(0), new SequenceNumber(1), Bytes.EMPTY, CallRules.newest()))))
                 : List.of());
         ReplicatedService service = new ReplicatedService() {
+            @LocalEffectsOnly
             @Override
             public byte[] execute(Operation operation) throws InterruptedException {
                 started.await();

@@ -17,6 +17,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.testing.OldLevels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -187,6 +188,7 @@ class ServiceVersionsTest {
     @Tag("long")
     void aReplicaThatHasMigratedRestartsBeforeTheEpochEnds() throws IOException {
         CountDownLatch migrated = new CountDownLatch(2);
+        @LocalEffectsOnly
         class Early extends Cents {
             @Override
             public void snapshot(SnapshotWriter out) throws IOException {
@@ -196,6 +198,7 @@ class ServiceVersionsTest {
                 }
             }
         }
+        @LocalEffectsOnly
         class Late extends Euros {
             @Override
             public int newestServiceVersion() {

@@ -5,6 +5,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
+import dev.quorate.testing.LocalEffectsOnly;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A service without any state to speak of, which is written only once a test says so. */
+@LocalEffectsOnly
 public final class SlowlyWritten implements ReplicatedService {
     /** What is written at last. */
     public static byte[] state() {

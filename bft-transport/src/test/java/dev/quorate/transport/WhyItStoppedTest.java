@@ -28,6 +28,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.ClusterKeys;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.transport.driver.NettyReplica;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -155,6 +156,7 @@ class WhyItStoppedTest {
                 new Event.Recovered(new TreeMap<>(), List.of(), false, false));
     }
 
+    @LocalEffectsOnly
     private record Stateless(Function<Operation, byte[]> results) implements ReplicatedService {
         @Override
         public byte[] execute(Operation operation) {

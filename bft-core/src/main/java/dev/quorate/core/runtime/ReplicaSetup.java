@@ -6,7 +6,7 @@ import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.service.UnsavedState;
+import dev.quorate.core.check.ServiceCheck;
 import dev.quorate.core.storage.StoreProvider;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -49,7 +49,7 @@ public record ReplicaSetup(
         Objects.requireNonNull(usig);
         Objects.requireNonNull(storage);
         Objects.requireNonNull(files);
-        UnsavedState.requireNone(service);
+        ServiceCheck.require(service);
         localReaders = Set.copyOf(localReaders);
     }
 }

@@ -5,7 +5,10 @@ import dev.quorate.core.timer.MapTimers;
 import dev.quorate.crypto.Bytes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Recognises objects that cannot change, so that a watch rule which reaches nothing else depends on the map alone. */
 public final class Constants {
@@ -27,7 +30,10 @@ public final class Constants {
         if (value == null || value instanceof Enum || KNOWN.contains(value.getClass())) {
             return true;
         } else if (value.getClass().getName().matches("java\\.util\\.ImmutableCollections\\$(List|Set|Map)(1|12|N)")) {
-            return depth > 0 && UnsavedState.parts(value).allMatch(part -> isConstant(part, depth - 1));
+            Stream<?> parts = value instanceof Map<?, ?> map
+                    ? Stream.concat(map.keySet().stream(), map.values().stream())
+                    : ((Collection<?>) value).stream();
+            return depth > 0 && parts.allMatch(part -> isConstant(part, depth - 1));
         }
         return depth > 0 && !value.getClass().isArray() && hasConstantFields(value, Object.class, depth - 1);
     }
@@ -44,8 +50,12 @@ public final class Constants {
     }
 
     private static boolean isConstantField(Field field, Object owner, int depth) {
-        return Modifier.isFinal(field.getModifiers())
-                && (field.getType().isPrimitive()
-                        || (field.trySetAccessible() && isConstant(UnsavedState.valueOf(field, owner), depth)));
+        try {
+            return Modifier.isFinal(field.getModifiers())
+                    && (field.getType().isPrimitive()
+                            || (field.trySetAccessible() && isConstant(field.get(owner), depth)));
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(field + " was opened", e);
+        }
     }
 }

@@ -17,6 +17,7 @@ import dev.quorate.junit.Ports;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.workload.Workload;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class StaleReadsTest {
     /** Executes like the store, but answers each read as it did the first time, with the stamp that the correct replicas give. */
+    @LocalEffectsOnly
     private static final class Liar extends MapService {
         private final KeyValueStore store = KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES);
         private final Map<Bytes, byte[]> firstAnswers = new HashMap<>();

@@ -7,6 +7,7 @@ import dev.quorate.core.MapService;
 import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.LocalEffectsOnly;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ class ViewMetersTest {
     private final CountDownLatch release = new CountDownLatch(1);
 
     /** Calls are slow under every primary. */
+    @LocalEffectsOnly
     private final class Blocked extends MapService {
         @Override
         protected byte[] execute(Operation call, StateMap state) throws InterruptedException {

@@ -7,8 +7,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks code that reads the machine's clock or randomness only for a log or a metric. It is documentation only:
- * {@link ObjectSimulation} ignores it, and compares results and states.
+ * Marks code whose effects stay at one replica, such as a method that reads the clock for a metric. The check of a service's code
+ * skips it and all that it calls, so keep the service's own work outside. {@link ObjectSimulation} still compares results and states.
+ *
+ * <p>A byte-level service may use it too, or an annotation of its own with this name and retention.
+ *
+ * <p>On a record or its canonical constructor, it also makes replicas refuse any call whose components that constructor changes.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

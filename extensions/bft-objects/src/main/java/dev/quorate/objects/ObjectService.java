@@ -57,7 +57,7 @@ import java.util.function.ToDoubleFunction;
  *
  * <p>Parameters, results, exceptions and fields must have types that are encoded identically on every machine: numbers, strings,
  * times, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. Other types are refused when the
- * service is created.
+ * service is created, and so is code that can reach the clock, randomness, I/O, or changing state in a static or transient field.
  *
  * <p>Clients' arguments are bounded by {@code maxOperationBytes} and decoded strictly by their declared types, through the
  * constructors of records.

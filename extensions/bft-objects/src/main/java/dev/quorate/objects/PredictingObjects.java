@@ -5,6 +5,7 @@ import dev.quorate.core.PredictingService;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.hosting.HostedObjects;
+import dev.quorate.objects.hosting.ObjectCheck;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ final class PredictingObjects<P> extends ObjectService implements PredictingServ
             HostedObjects objects, Class<P> type, Supplier<? extends P> predict, Predicate<? super P> accepts) {
         super(objects);
         this.codec = Codecs.of(type);
+        ObjectCheck.requireValue(type);
         this.predict = predict;
         this.accepts = accepts;
     }

@@ -19,7 +19,7 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>A call that changes a field despite this annotation is refused, and changes nothing. A cache belongs in a {@code transient}
+ * <p>A call that changes a field despite this annotation is refused, and changes nothing. A metric belongs in a {@code transient}
  * field.
  */
 @Documented

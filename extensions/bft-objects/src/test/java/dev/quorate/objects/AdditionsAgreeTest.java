@@ -81,6 +81,7 @@ class AdditionsAgreeTest {
     }
 
     record Ticket(int seat, @SinceVersion(1) Optional<UUID> id) {
+        @LocalEffectsOnly
         Ticket {
             id = id.isPresent() ? id : Optional.of(UUID.randomUUID());
         }
@@ -95,7 +96,7 @@ class AdditionsAgreeTest {
     @Test
     void aRecordThatCouldDrawItsDefaultIsRefused() {
         assertThatThrownBy(() -> ObjectService.of(Tickets.class, Office::new))
-                .hasMessageContainingAll("draws a random number", "@Defaults");
+                .hasMessageContainingAll("cannot give defaults", "@Defaults");
     }
 
     @SuppressWarnings("serial")

@@ -33,10 +33,12 @@ class ArchitectureTest {
                             "java..")
                     // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
-                    .or(nameMatching("dev.quorate.core.service.(Constants|LogText|UnsavedState|DueTimers|KeySupport)"))
                     // LocalClient tells the map its level and wrappers, as a replica does. ObjectService lays out the
                     // whole map itself.
                     .or(nameMatching("dev.quorate.core.(map.ServiceScope.*|service.WrapperChain|map.ReservedKeys)"))
+                    .or(nameMatching("dev.quorate.core.service.(Constants|LogText|DueTimers|KeySupport)"))
+                    // One check serves objects and byte-level services.
+                    .or(nameMatching("dev.quorate.core.check.(ServiceCheck|EntryPoints|ClassFiles)"))
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
                     .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))
                     // An EntryProof has the same text form as the core's proofs.

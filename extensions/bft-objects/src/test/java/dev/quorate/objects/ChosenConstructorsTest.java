@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("SameNameButDifferent") // Versions of a type have its name.
 class ChosenConstructorsTest {
     record Order(UUID id, long cents) {
+        @LocalEffectsOnly
         Order {
             id = id == null ? UUID.randomUUID() : id;
         }

@@ -10,6 +10,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.OneLineErrors;
+import dev.quorate.testing.LocalEffectsOnly;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** A service with three bugs, which a program of its own runs and operates. */
+@LocalEffectsOnly
 final class Notebook extends MapService {
     private static final Bytes OUTCOMES = Bytes.fromHex("ff");
 

@@ -10,6 +10,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.LocalEffectsOnly;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ class RepeatedChangeTest {
     private final Terminal terminal = new Terminal();
 
     /** Lets a test hold up the end of an epoch. */
+    @LocalEffectsOnly
     private static final class Slow implements ReplicatedService {
         private final Semaphore snapshots;
 

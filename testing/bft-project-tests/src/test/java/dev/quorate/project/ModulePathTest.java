@@ -3,6 +3,7 @@ package dev.quorate.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.junit.Ports;
+import dev.quorate.objects.LocalEffectsOnly;
 import dev.quorate.objects.ObjectSimulation;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.testing.Programs;
@@ -115,6 +116,7 @@ class ModulePathTest {
         String set(int cents);
     }
 
+    @LocalEffectsOnly // The child JVMs must find its mistake.
     public static class PriceList implements Prices {
         private String shown = "";
 

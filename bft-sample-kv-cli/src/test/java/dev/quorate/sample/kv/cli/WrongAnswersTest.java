@@ -10,6 +10,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.sample.kv.KeyValueStore;
+import dev.quorate.testing.LocalEffectsOnly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -22,6 +23,7 @@ class WrongAnswersTest {
     private static final int FAULTY = 2;
 
     /** A store that answers nonsense, or else answers only after the faulty one has. */
+    @LocalEffectsOnly
     private record Store(KeyValueStore store, boolean isFaulty, Map<SequenceNumber, CountDownLatch> lies)
             implements ReplicatedService {
         @Override

@@ -12,6 +12,7 @@ import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +31,7 @@ class UnattendedTest {
     private static final Semaphore BLOCK = new Semaphore(0);
 
     public interface Odd {
+        @LocalEffectsOnly
         record Word(String text) {
             public Word {
                 if (text.equals("block")) {

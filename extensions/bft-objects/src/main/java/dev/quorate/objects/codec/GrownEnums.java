@@ -1,9 +1,13 @@
 package dev.quorate.objects.codec;
 
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 
 /** Finds unchanged code that a new enum constant makes diverge: {@code values()} and {@code valueOf} return it in every service version. */
 public final class GrownEnums {
@@ -20,7 +24,13 @@ public final class GrownEnums {
                 .map(MethodCode::of)
                 .toList();
         String own = organization(MethodCode.internalName(object));
-        List<MethodCode> reached = CallSearch.reachable(loader, roots, code -> own.equals(organization(code.owner())));
+        Set<MethodCode> reached = new LinkedHashSet<>(roots);
+        for (Queue<MethodCode> unread = new ArrayDeque<>(roots); !unread.isEmpty(); ) {
+            MethodCode code = unread.remove();
+            if (own.equals(organization(code.owner()))) {
+                code.callees(loader).stream().filter(reached::add).forEach(unread::add);
+            }
+        }
         return reached.stream()
                 .filter(code -> code.name().matches("values|valueOf") && growsAfter(version, code.owner(), loader))
                 .findFirst()

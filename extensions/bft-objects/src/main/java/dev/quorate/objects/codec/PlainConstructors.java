@@ -6,9 +6,11 @@ import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -18,12 +20,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the constructors that a client's call may use for defaults. The client chooses the components that it leaves out, and so
  * the constructor. That may be one for clients, which draws an id or reads the clock, and would make the replicas diverge. So it
  * has to be marked with {@link Defaults}, or be <i>plain</i>: its code, and all that this calls, uses only constants and the
  * JDK's value classes.
+ *
+ * <p>This decides whether a call is refused, which is a replicated result. So its lists cannot follow those of the check at startup,
+ * which also examines every constructor that passes here.
  */
 final class PlainConstructors {
     private static final Pattern VALUE_CLASS = Pattern.compile(
@@ -62,9 +68,30 @@ final class PlainConstructors {
         return constructor.isAnnotationPresent(Defaults.class)
                 || KNOWN.get(type)
                         .computeIfAbsent(
-                                MethodCode.constructor(type, constructor.getParameterTypes()),
+                                MethodCode.of(constructor),
                                 method ->
                                         new PlainConstructors(type.getClassLoader()).isPlain(new Code(method, false)));
+    }
+
+    /**
+     * Whether a record's canonical constructor may draw a random number or read the clock, usually for a component that is null. A
+     * service starts with such a constructor only if it is marked.
+     */
+    static boolean mayDraw(Class<?> record) {
+        return Stream.<AnnotatedElement>of(record, canonical(record))
+                .flatMap(marked -> Stream.of(marked.getAnnotations()))
+                .anyMatch(mark -> mark.annotationType().getSimpleName().equals("LocalEffectsOnly"));
+    }
+
+    static Constructor<?> canonical(Class<?> record) {
+        Class<?>[] components = Arrays.stream(record.getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
+        try {
+            return record.getDeclaredConstructor(components);
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("every record has a canonical constructor", e);
+        }
     }
 
     private boolean isPlain(Code first) {
@@ -82,7 +109,7 @@ final class PlainConstructors {
                     && !OUTSIDE.matcher(method.name()).matches()
                     && !(code.isInitializer() && MUTABLE.matcher(method.owner()).matches());
         } else if (isCanonical(method)) {
-            isPlain &= !DrawingConstructors.draws(load(method.owner()));
+            isPlain &= !mayDraw(load(method.owner()));
         } else if (seen.add(code)) {
             unread.push(code);
         }
@@ -91,9 +118,7 @@ final class PlainConstructors {
     /** Every call of a client runs the canonical constructors of its records, and they often check much. So they need not be plain. */
     private boolean isCanonical(MethodCode method) {
         Class<?> type = load(method.owner());
-        return method.name().equals("<init>")
-                && type.isRecord()
-                && method.equals(MethodCode.canonicalConstructor(type));
+        return method.name().equals("<init>") && type.isRecord() && method.equals(MethodCode.of(canonical(type)));
     }
 
     private Class<?> load(String owner) {

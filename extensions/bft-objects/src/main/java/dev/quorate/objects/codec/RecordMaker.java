@@ -28,6 +28,7 @@ public final class RecordMaker {
     private final int[] targets;
 
     private final boolean isChosenByClient;
+    private final boolean mayDraw;
 
     /**
      * @param written the names of the other version's components
@@ -38,6 +39,7 @@ public final class RecordMaker {
         this.codec = codec;
         this.written = written;
         this.isChosenByClient = isChosenByClient;
+        this.mayDraw = isChosenByClient && PlainConstructors.mayDraw(codec.type());
         List<RecordComponent> all = codec.declared();
         List<RecordComponent> taken = parameters(codec.type(), all, each -> written.contains(Names.of(each)));
         List<RecordComponent> lacking = new ArrayList<>(all);
@@ -61,9 +63,10 @@ public final class RecordMaker {
     /** Makes records from the components of an earlier service version. Throws an {@link UnfitException} if replicas may get different defaults. */
     static BiFunction<Object[], DefaultsBudget, Object> ofEarlierForm(RecordCodec<?> newest, List<String> written) {
         RecordMaker maker = new RecordMaker(newest, written, true, false);
-        if (maker.constructor == null && DrawingConstructors.draws(newest.type())) {
-            throw new UnfitException("the constructor of " + maker.name + " draws a random number or reads the clock:"
-                    + " add a deterministic one without the new components, and mark it with @Defaults");
+        if (maker.constructor == null && maker.mayDraw) {
+            throw new UnfitException(
+                    "the constructor of " + maker.name + " is @LocalEffectsOnly, so it cannot give defaults:"
+                            + " add a deterministic one without the new components, and mark it with @Defaults");
         }
         int[] since = newest.declared().stream().mapToInt(Version::since).toArray();
         return (values, defaults) -> maker.withDefaults(values, since, defaults);
@@ -115,7 +118,7 @@ public final class RecordMaker {
     Object make(Object[] values, DefaultsBudget defaults) {
         Object[] arguments = arguments(values);
         Object made = constructor == null ? codec.create(arguments) : RecordCodec.create(constructor, arguments);
-        if (isChosenByClient && DrawingConstructors.draws(codec.type())) {
+        if (mayDraw) {
             requireNothingDrawn(made, arguments);
         }
         if (arguments.length < codec.names().size()) {

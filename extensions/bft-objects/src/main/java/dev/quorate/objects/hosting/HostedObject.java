@@ -82,6 +82,7 @@ public final class HostedObject {
         this.stored = new StoredFields(name(), since(), object.getClass(), tables);
         stored.bind(object);
         this.state = fields.initial(object);
+        ObjectCheck.require(type, object);
     }
 
     private Object create() {
@@ -169,7 +170,7 @@ public final class HostedObject {
     }
 
     /** Executes a {@link ReadOnly} call, fast or ordered, and refuses it if it changes a plain field. */
-    byte[] read(Call call, Callable<byte[]> invocation) throws Exception {
+    byte[] read(Call call, Callable<byte[]> invocation, CallRules rules) throws Exception {
         undoStrayChanges();
         distrust();
         byte[] reply = invocation.call();
@@ -179,9 +180,11 @@ public final class HostedObject {
         }
         Optional<String> field = state.changedField(inForce);
         if (field.isPresent()) {
-            // This text is a replicated result, so it must not change.
+            // This text is a replicated result, so it changes only with a level.
+            String otherwise =
+                    rules.has(Versions.Feature.NO_ADVICE_TO_CACHE) ? "use a local variable" : "make a cache transient";
             throw new OperationRefusedException(call.signature().name() + " is @ReadOnly, but changes the field "
-                    + field.get() + ", so the call has changed nothing. Remove @ReadOnly, or make a cache transient");
+                    + field.get() + ", so the call has changed nothing. Remove @ReadOnly, or " + otherwise);
         }
         return reply;
     }

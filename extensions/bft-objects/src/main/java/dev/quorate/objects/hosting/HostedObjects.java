@@ -259,7 +259,7 @@ public final class HostedObjects {
             if (mode != CallMode.WRITE && isSimulated()) {
                 return target.checkedRead(call, invocation);
             } else if (mode != CallMode.WRITE && operation.rules().has(Versions.Feature.CHECKED_READS)) {
-                return target.read(call, invocation);
+                return target.read(call, invocation, operation.rules());
             }
             return target.call(call, invocation, mode);
         });

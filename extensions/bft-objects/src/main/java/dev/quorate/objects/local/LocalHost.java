@@ -8,10 +8,10 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.backup.OpenedBackup;
+import dev.quorate.core.check.ServiceCheck;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.service.KeySupport;
-import dev.quorate.core.service.UnsavedState;
 import dev.quorate.core.service.WrapperChain;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
@@ -50,7 +50,7 @@ public final class LocalHost {
     public boolean hasLeftJournal;
 
     public LocalHost(ReplicatedService service, CallRules rules, Optional<OpenedBackup> backup) {
-        UnsavedState.requireNone(service);
+        ServiceCheck.require(service);
         this.service = service;
         this.rules = rules;
         this.backup = backup;

@@ -1,6 +1,5 @@
 package dev.quorate.objects.plain;
 
-import dev.quorate.core.service.UnsavedState;
 import dev.quorate.objects.codec.Container;
 import dev.quorate.objects.codec.Container.Order;
 import dev.quorate.objects.codec.UnfitException;
@@ -9,11 +8,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -71,7 +73,7 @@ final class ContainerClasses {
     /** @throws UnfitException if filling another one of its class with the same elements does not give one that behaves alike */
     static void requireRestorable(Object container) {
         Class<?> type = container.getClass();
-        if (UnsavedState.isUnmodifiable(container)) {
+        if (isUnmodifiable(container)) {
             throw new UnfitException("unmodifiable, so its mutable elements cannot be restored: use an"
                     + " ArrayList or a TreeMap, or make it transient if it is a view of another field");
         } else if (Order.ofClass(container) == Order.NONE
@@ -93,6 +95,20 @@ final class ContainerClasses {
                                     + ", which would not be replicated: move that field to the object, and use a JDK collection");
                 }
             }
+        }
+    }
+
+    /** Whether a collection or map is one like {@code List.of()}, to which nothing can be added. */
+    static boolean isUnmodifiable(Object container) {
+        try {
+            if (container instanceof Map<?, ?> map) {
+                map.putAll(Map.of());
+            } else {
+                ((Collection<?>) container).addAll(List.of());
+            }
+            return false;
+        } catch (UnsupportedOperationException e) {
+            return true;
         }
     }
 

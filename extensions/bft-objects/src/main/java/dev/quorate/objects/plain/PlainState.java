@@ -2,7 +2,6 @@ package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.core.StateView;
-import dev.quorate.core.service.UnsavedState;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.UnfitException;
@@ -188,7 +187,7 @@ public final class PlainState {
                         if (!parts.add(part)
                                 && (part instanceof byte[] bytes
                                         ? bytes.length > 0
-                                        : !UnsavedState.isUnmodifiable(part))) {
+                                        : !ContainerClasses.isUnmodifiable(part))) {
                             shared.add(part);
                         }
                     }));

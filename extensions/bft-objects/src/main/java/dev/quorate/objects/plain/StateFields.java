@@ -1,7 +1,6 @@
 package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotReader;
-import dev.quorate.core.service.UnsavedState;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
@@ -53,7 +52,7 @@ public final class StateFields {
     public StateFields(Object example, Object other, Predicate<Field> isStored, Class<?> agreed) {
         this.isStored = isStored;
         this.owner = example.getClass();
-        List<String> mistakes = new ArrayList<>(UnsavedState.mistakes(owner));
+        List<String> mistakes = new ArrayList<>();
         for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {
@@ -156,7 +155,8 @@ public final class StateFields {
                         + " has a stored collection, which must be a field of " + owner.getSimpleName()
                         + ": declare it there, pass it to the helper's constructor, and make this field transient");
             }
-            throw new UnfitException(e.getMessage() + "; or make it transient if it is not part of the state");
+            throw new UnfitException(
+                    e.getMessage() + "; or make it transient if it is a helper without state, a log or a metric");
         }
     }
 
@@ -178,7 +178,7 @@ public final class StateFields {
         }
         ContainerClasses.requireOrder(value);
         Codec<Object> elements = Codecs.ofElements(field, new Version(Version.NEWEST));
-        if (UnsavedState.isUnmodifiable(value) && elements.isConstant()) {
+        if (ContainerClasses.isUnmodifiable(value) && elements.isConstant()) {
             return Optional.empty();
         }
         ContainerClasses.requireRestorable(value);

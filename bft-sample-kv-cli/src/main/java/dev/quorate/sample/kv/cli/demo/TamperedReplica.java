@@ -46,7 +46,7 @@ public final class TamperedReplica extends ForwardingService {
     private static final Bytes FORGERY =
             Bytes.wrap(OperationFormat.encode(new KvOperation.Put(Balance.KEY, FALSE_BALANCE)));
 
-    private final transient AtomicBoolean mustAlter = new AtomicBoolean();
+    private final AtomicBoolean mustAlter = new AtomicBoolean();
     private volatile boolean lies;
 
     private TamperedReplica(ReplicatedService store) {
@@ -55,6 +55,8 @@ public final class TamperedReplica extends ForwardingService {
 
     /** Takes the arguments that {@link ReplicaProcess} gives to {@code kv}. */
     public static void main(String[] args) throws IOException {
+        System.setProperty(
+                "quorate.vouchFor", TamperedReplica.class.getName()); // It differs from its peers on purpose.
         TamperedReplica tampered = new TamperedReplica(new KvFolder(Path.of(args[1])).store());
         Schedulers.runAside("orders", tampered::obeyUntilEndOfInput);
         String[] others = Stream.of(args)

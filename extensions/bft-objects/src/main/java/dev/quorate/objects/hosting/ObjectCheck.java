@@ -1,0 +1,68 @@
+package dev.quorate.objects.hosting;
+
+import dev.quorate.core.check.EntryPoints;
+import dev.quorate.core.check.ServiceCheck;
+import dev.quorate.objects.Guarded;
+import dev.quorate.objects.call.Signature;
+import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.codec.ValueCode;
+import dev.quorate.objects.evolution.Migrating;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Tells the {@link ServiceCheck} which code of a replicated object the replicas run. Its methods throw an {@link UnfitException}. */
+public final class ObjectCheck {
+    private ObjectCheck() {}
+
+    /** Checks an object in its initial state. */
+    static void require(Class<?> type, Object object) {
+        require(object, type, () -> entryPoints(type, object));
+    }
+
+    /** Checks the type of a prediction, which every replica decodes. */
+    public static void requireValue(Class<?> type) {
+        require(type, type, () -> {
+            ValueCode values = new ValueCode();
+            values.add(type);
+            return new EntryPoints(List.of(), values.types(), values.code(), List.of());
+        });
+    }
+
+    private static void require(Object object, Class<?> type, Supplier<EntryPoints> entryPoints) {
+        // The access is checked for the caller, so a method reference would not do.
+        ServiceCheck.refusalOf(object, type, entryPoints, field -> field.trySetAccessible())
+                .ifPresent(refusal -> {
+                    throw new UnfitException(refusal);
+                });
+    }
+
+    private static EntryPoints entryPoints(Class<?> type, Object object) {
+        ValueCode values = new ValueCode();
+        List<Class<?>> exceptions = new ArrayList<>();
+        for (Signature signature : Signature.of(type)) {
+            Method method = signature.method();
+            for (Parameter parameter : method.getParameters()) {
+                values.add(parameter.getParameterizedType(), parameter);
+            }
+            values.add(method.getGenericReturnType());
+            exceptions.addAll(List.of(method.getExceptionTypes()));
+        }
+        for (Class<?> each = object.getClass(); each != Object.class; each = each.getSuperclass()) {
+            for (Field field : each.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())) {
+                    values.add(field.getGenericType(), field);
+                }
+            }
+        }
+        List<Class<?>> interfaces = Stream.<Class<?>>of(type, Guarded.class, Migrating.class)
+                .filter(each -> each.isInstance(object))
+                .toList();
+        return new EntryPoints(interfaces, values.types(), values.code(), exceptions);
+    }
+}
