@@ -64,7 +64,7 @@ final class OneSyncRunsTest {
 
     @Test
     void aBackupInDoubtAbstains() {
-        losingPower(only(PBFT), 3).reach(Situation.BACKUP_ABSTAINS, Situation.REPLY_SPARED);
+        losingPower(only(PBFT), 3).reach(Situation.BACKUP_ABSTAINS);
     }
 
     @Test

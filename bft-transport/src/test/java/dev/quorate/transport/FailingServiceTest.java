@@ -17,6 +17,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.LocalEffectsOnly;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -105,12 +106,21 @@ class FailingServiceTest {
 
         // Its vote is needed: without the primary there are no more than a quorum.
         cluster.kill(0);
-        add(1, 28);
+        CompletableFuture<byte[]> call = client.invoke(Counter.add(1));
+        eventually()
+                .until(() -> cluster.replicas().stream()
+                                .filter(replica -> replica.status().executed().value() > 12)
+                                .count()
+                        == 2);
         eventually().until(() -> hanging.status().view().compareTo(View.ZERO) > 0);
+        assertThat(call)
+                .as("two of four are faulty, so the client lacks a reply")
+                .isNotDone();
         assertThat(hanging.status().executed().value()).isOne();
         assertThat(hanging.isRunning()).isTrue();
 
         released.countDown();
+        assertThat(Counter.sum(call.join())).isEqualTo(28);
         cluster.awaitCaughtUp();
         add(1, 29);
     }

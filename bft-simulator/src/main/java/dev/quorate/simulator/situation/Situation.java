@@ -127,7 +127,6 @@ public enum Situation {
     DOUBT_OUTLASTS_STOP("replica is still in doubt after an orderly stop", PBFT),
     SURPLUS_VOTE_DROPPED("replica drops a surplus PREPARE unverified", PBFT),
     DEFERRED_VOTE_FORGED("replica finds a PREPARE forged when it is about to count it", PBFT),
-    REPLY_SPARED("primary spares its reply", PBFT),
 
     // --- epochs
     REJOINED("replica takes part again after it has lost its store"),

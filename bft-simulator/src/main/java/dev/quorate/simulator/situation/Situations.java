@@ -132,9 +132,7 @@ public final class Situations {
     }
 
     private void observeSpared(Observation observation) {
-        if (observation instanceof Observation.Handled handled) {
-            at(handled.replica()).spared.onEvent();
-        } else if (observation instanceof Observation.Applied applied) {
+        if (observation instanceof Observation.Applied applied) {
             at(applied.replica()).spared.applied(applied.replica(), applied.effect());
         } else if (observation instanceof Observation.Kept kept) {
             at(kept.replica()).spared.kept(kept);

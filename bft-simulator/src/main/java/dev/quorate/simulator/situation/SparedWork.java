@@ -24,8 +24,6 @@ final class SparedWork {
 
     private Optional<AbstentionRange> doubt = Optional.empty();
     private boolean wasClosed;
-    /** How many more results its service has just given than it has sent. */
-    private int unanswered;
 
     SparedWork(Standing replica) {
         this.replica = replica;
@@ -61,7 +59,6 @@ final class SparedWork {
                                 began.status().view(), began.status().ordered().next()));
         unsynced = Optional.empty();
         wasClosed = false;
-        unanswered = 0;
     }
 
     private boolean isInDoubt(View view, SequenceNumber at) {
@@ -69,22 +66,13 @@ final class SparedWork {
                 .isPresent();
     }
 
-    void onEvent() {
-        replica.reaches(Situation.REPLY_SPARED, unanswered > 0);
-        unanswered = 0;
-    }
-
     void applied(ReplicaId machine, Effect effect) {
-        if (effect instanceof Effect.SendToClient) {
-            unanswered--;
-        } else if (effect instanceof Effect.Broadcast sent && sent.message().message() instanceof Commit commit) {
+        if (effect instanceof Effect.Broadcast sent && sent.message().message() instanceof Commit commit) {
             replica.reaches(
                     Situation.BACKUP_ABSTAINS,
                     isInDoubt(commit.view(), commit.sequenceNumber()) && !replica.leadsOn(machine));
         } else if (effect instanceof Effect.Report report) {
-            if (report.notice() instanceof Notice.RequestExecuted) {
-                unanswered++;
-            } else if (report.notice() instanceof Notice.PrimarySuspected suspected
+            if (report.notice() instanceof Notice.PrimarySuspected suspected
                     && suspected.cause() == Suspicion.IN_DOUBT) {
                 replica.reaches(
                         replica.machineOf(suspected.primary()).equals(machine)

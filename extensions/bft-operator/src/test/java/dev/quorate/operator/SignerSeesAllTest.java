@@ -64,7 +64,7 @@ class SignerSeesAllTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 8})
+    @ValueSource(ints = {8, 9})
     void onlyATextThatACommandWouldWriteIsSigned(int level) throws IOException {
         ClusterFolder folder = new ClusterFolder(temporary.resolve("level-" + level));
         dir = folder.path().toString();

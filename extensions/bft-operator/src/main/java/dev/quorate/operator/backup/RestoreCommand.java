@@ -9,6 +9,7 @@ import dev.quorate.core.Founding;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.backup.BackupStream;
 import dev.quorate.core.backup.SettingsFiles;
 import dev.quorate.core.backup.StoreBackup;
@@ -159,8 +160,9 @@ public final class RestoreCommand implements Callable<Integer> {
             }
             UsigClaim.requireOwnDevices(UsigClaim.of(loaded));
             if (!loaded.isEmpty()) {
-                new Enrolments(path)
-                        .require(spec, founding(loaded).allowNoFaultTolerance().config(path), force.isSet());
+                // Only the members of this draft matter. The cluster gets the versions of its backup.
+                Founding draft = founding(loaded).allowNoFaultTolerance().versions(Versions.newest(0));
+                new Enrolments(path).require(spec, draft.config(path), force.isSet());
             }
             copySettings(restore);
             Restore.Outcome outcome = loaded.isEmpty()

@@ -120,7 +120,9 @@ final class Demo {
 
     private void writeAndRead(KvClient kv) throws InterruptedException {
         step("3. Writing and reading, one request at a time");
-        detail("The client accepts a result when %d replicas agree on it.", config.f() + 1);
+        detail(
+                "The client accepts a result when %d replicas agree on it.",
+                config.protocol().quorum(config.n()));
         Histogram writes = latencies();
         for (int i = 0; i < writesInAStep; i++) {
             write(kv, writes);
