@@ -63,7 +63,7 @@ public final class ReceiptsChecker implements Checker {
                             call.time(),
                             call.client(),
                             call.clientName(),
-                            call.bytes(),
+                            call.asSent(),
                             versions.getOrDefault(batch.replica(), 0)));
                 }
             }
