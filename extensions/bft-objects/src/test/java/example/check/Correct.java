@@ -83,6 +83,7 @@ final class Correct {
                         Instant.now(),
                         Thread.currentThread().getName());
                 note(describe(text));
+                LOG.trace("{} s", java.util.concurrent.TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()));
                 System.out.printf("%d%n", text.length());
                 System.getLogger("shop").log(System.Logger.Level.INFO, () -> "at " + System.nanoTime());
                 java.util.logging.Logger.getGlobal().fine(text);
@@ -119,6 +120,7 @@ final class Correct {
             BY_TEXT.computeIfAbsent(text, _ -> new LongAdder()).increment();
             total += text.length();
             counts.merge(text, 1, Integer::sum);
+            counts.put("all", counts.getOrDefault("all", 0) + 1);
             byLength[text.length() % 8]++;
             longest = Math.max(longest, text.length());
             LOG.trace("call {}", ++calls);

@@ -370,6 +370,42 @@ final class Mistakes {
         }
     }
 
+    @Reaches("default time zone")
+    static final class CapturedZone implements Shop {
+        private static final ZoneId HERE = ZoneId.systemDefault();
+
+        @Override
+        public String call(String text) {
+            return Instant.EPOCH.atZone(HERE).toString();
+        }
+    }
+
+    @Reaches("default time zone")
+    static final class DateAsText implements Shop {
+
+        @Override
+        public String call(String text) {
+            return "at " + new Date(text.length());
+        }
+    }
+
+    @Reaches("default locale")
+    static final class InTextOfList implements Shop {
+
+        record Money(long cents) {
+
+            @Override
+            public String toString() {
+                return "%,d".formatted(cents);
+            }
+        }
+
+        @Override
+        public String call(String text) {
+            return List.of(new Money(text.length())).toString();
+        }
+    }
+
     @Reaches("named time zone")
     static final class NamedZone implements Shop {
 
@@ -579,6 +615,17 @@ final class Mistakes {
             StringBuilder line = new StringBuilder();
             line.append(text).append(System.nanoTime());
             return line.toString();
+        }
+    }
+
+    @Reaches("clock")
+    static final class InKey implements Shop {
+        private final Map<Long, Long> sums = new TreeMap<>();
+
+        @Override
+        public String call(String text) {
+            sums.put(1L, sums.getOrDefault(System.nanoTime(), 0L) + 1);
+            return text;
         }
     }
 
@@ -983,6 +1030,42 @@ final class Mistakes {
         public String call(String text) {
             time();
             return "" + took;
+        }
+    }
+
+    @Reaches("ThroughEntry.sums, which is changed")
+    static final class ThroughEntry implements Shop {
+        private final transient Map<String, Long> sums = new TreeMap<>(Map.of("a", 1L));
+
+        @Override
+        public String call(String text) {
+            for (Map.Entry<String, Long> entry : sums.entrySet()) {
+                entry.setValue(2L);
+            }
+            return "" + sums.get(text);
+        }
+    }
+
+    @Reaches("CounterInMap.counts, which is changed")
+    static final class CounterInMap implements Shop {
+        private final transient Map<String, Integer> counts = new HashMap<>();
+
+        @Override
+        public String call(String text) {
+            int count = counts.getOrDefault(text, 0) + 1;
+            counts.put(text, count);
+            return "" + count;
+        }
+    }
+
+    @Reaches("RunningChecksum.chain, which is changed")
+    static final class RunningChecksum implements Shop {
+        private final transient java.util.zip.CRC32 chain = new java.util.zip.CRC32();
+
+        @Override
+        public String call(String text) {
+            chain.update(text.length());
+            return "" + chain.getValue();
         }
     }
 

@@ -12,6 +12,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -156,7 +157,9 @@ final class Calls {
 
     /** The JDK turns a value of this type into text. */
     void toText(Site site, Class<?> type, Flow value) {
-        if (!classes.isTrusted(type)) {
+        if (type == Date.class) {
+            search.report(site, Hazard.DEFAULT_ZONE, "java.util.Date.toString");
+        } else if (!classes.isTrusted(type)) {
             dispatch(new Call(site, type, "toString", TO_STRING, List.of(value), search.newMatteringFlow()));
         }
     }

@@ -6,7 +6,7 @@ import java.util.Queue;
 /** A value in the code: an instruction's result, a parameter, a variable or a field. */
 final class Flow {
     /** How many operations may lie between the read and the write of a counter. */
-    private static final int COUNTER_DEPTH = 4;
+    private static final int COUNTER_DEPTH = 5;
 
     enum Use {
         /** It can change a result or the state. A value that is only logged or counted cannot. */
@@ -22,8 +22,8 @@ final class Flow {
     boolean isNew;
 
     private List<Flow> operands = List.of();
-    /** The field or array from which it was read; otherwise null. */
-    private Object place;
+    /** The field or container from which it was read; otherwise this value itself. */
+    private Object place = this;
 
     Flow(Queue<Runnable> agenda) {
         referents = new Facts<>(agenda);
@@ -66,6 +66,15 @@ final class Flow {
         });
     }
 
+    /** The text of a container includes that of its elements. */
+    void passTextTo(Flow element) {
+        when(Use.BECOMES_TEXT, () -> element.uses.add(Use.BECOMES_TEXT));
+    }
+
+    Object place() {
+        return place;
+    }
+
     void readFrom(Object source) {
         place = source;
     }
@@ -84,7 +93,9 @@ final class Flow {
     void storeIn(Object target) {
         if (!updates(target)) {
             markAsMattering();
-        } else if (!target.equals(place)) {
+        } else if (target.equals(place)) {
+            operands.stream().skip(1).forEach(Flow::markAsMattering); // The key or index.
+        } else {
             operands.forEach(operand -> operand.storeIn(target));
         }
     }

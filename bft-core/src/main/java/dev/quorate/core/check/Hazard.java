@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.io.StringWriter;
 import java.security.SecureRandom;
 import java.text.Collator;
+import java.text.Format;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.time.ZoneId;
@@ -117,6 +118,7 @@ enum Hazard {
      * The hazard of an object that was made before the first call. Calls on it are judged like all others, but these types have safe
      * methods and unsafe instances.
      */
+    @SuppressWarnings("ReferenceEquality") // An equal zone that the code has named is another object.
     static Optional<Hazard> ofValue(Object value) {
         if (!Trust.isOfJdk(value.getClass())) {
             return Optional.empty();
@@ -126,12 +128,14 @@ enum Hazard {
             when clock.equals(Clock.fixed(clock.instant(), clock.getZone())) -> ofValue(clock.getZone());
             case InstantSource _ -> Optional.of(CLOCK);
             case SecureRandom _, ThreadLocalRandom _ -> Optional.of(RANDOMNESS);
+            case ZoneOffset _ -> Optional.empty();
+            case ZoneId zone when zone == ZoneId.systemDefault() -> Optional.of(DEFAULT_ZONE);
             case ZoneId zone -> unless(zone.normalized() instanceof ZoneOffset, ZONE_RULES);
             case ZonedDateTime time -> ofValue(time.getZone());
             case Locale locale ->
                 unless(List.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale), LOCALE_DATA);
             case DateTimeFormatter formatter -> ofFormatter(formatter);
-            case Collator _ -> Optional.of(LOCALE_DATA);
+            case Collator _, Format _ -> Optional.of(LOCALE_DATA);
             case Future<?> future -> unless(future.isDone(), THREADS);
             case Executor _ -> Optional.of(THREADS);
             case ByteArrayInputStream _, ByteArrayOutputStream _, StringWriter _, PrintStream _ -> Optional.empty();

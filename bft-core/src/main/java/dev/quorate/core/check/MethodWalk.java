@@ -40,6 +40,7 @@ import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,7 +123,8 @@ final class MethodWalk {
 
     /** The JDK calls {@code toString} when it turns a value into text. */
     private Flow typed(Flow value, ClassDesc type) {
-        if (type.isClassOrInterface() && !type.descriptorString().startsWith("Ljava/")) {
+        String name = type.descriptorString();
+        if (type.isClassOrInterface() && (!name.startsWith("Ljava/") || name.equals(Date.class.descriptorString()))) {
             Site here = site;
             value.when(Flow.Use.BECOMES_TEXT, () -> load(type).ifPresent(of -> search.calls.toText(here, of, value)));
         }
@@ -166,7 +168,8 @@ final class MethodWalk {
         }
         ClassDesc type = check.type().asSymbol();
         Flow cast = search.newOutsideValue(type);
-        value.sharesUsesOf(cast);
+        cast.computeFrom(List.of(value));
+        cast.passTextTo(value);
         value.referents.observe(referent -> {
             if (!(referent instanceof Held held)
                     || load(type).filter(held::mayBeSeenAs).isPresent()) {
@@ -213,7 +216,7 @@ final class MethodWalk {
         Flow index = frames.pop(INT);
         Flow array = frames.pop(REFERENCE);
         Flow element = compute(kind, List.of(array, index));
-        element.readFrom(array);
+        element.readFrom(array.place());
         if (kind == REFERENCE) {
             array.referents.observe(referent -> {
                 if (referent instanceof Held held && held.type().isArray()) {
@@ -234,7 +237,7 @@ final class MethodWalk {
         if (array.isNew && kind == REFERENCE) {
             value.sharesUsesOf(array);
         } else {
-            value.storeIn(array);
+            value.storeIn(array.place());
             Site here = site;
             array.referents.observe(referent -> {
                 if (referent instanceof Held held && held.type().isArray()) {

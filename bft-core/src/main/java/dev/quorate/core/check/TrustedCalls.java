@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class TrustedCalls {
     /** The classes whose methods only compute a value from their operands. */
     private static final Pattern PURE = Pattern.compile(
-            "java\\.(lang\\.(String|Math|Boolean|Character|Integer|Long|Double)|math\\..*|time\\..*|util\\.UUID)");
+            "java\\.(lang\\.(String|Math|Boolean|Character|Integer|Long|Double)|math\\..*|time\\..*|util\\.(UUID|concurrent\\.TimeUnit))");
 
     private static final Set<String> MAKING_TEXT =
             Set.of("toString", "valueOf", "append", "format", "formatted", "print", "stringPlus");
@@ -105,6 +105,10 @@ final class TrustedCalls {
                         || PURE.matcher(call.owner().getName()).matches());
     }
 
+    private static boolean isLookUp(Call call) {
+        return Map.class.isAssignableFrom(call.owner()) && call.name().startsWith("get");
+    }
+
     /** Some compilers concatenate strings in this way. */
     private static boolean buildsNewText(Call call) {
         return call.owner() == StringBuilder.class
@@ -118,6 +122,10 @@ final class TrustedCalls {
         }
         if (isPure(call)) {
             call.result().computeFrom(call.operands());
+            return;
+        } else if (isLookUp(call)) {
+            call.result().computeFrom(call.operands());
+            call.result().readFrom(call.operands().getFirst().place());
             return;
         } else if (buildsNewText(call)) {
             call.result().isNew = true;
@@ -134,6 +142,9 @@ final class TrustedCalls {
             if (i == entry.changedOperand() && !(fillsArray && call.hasReceiver())) {
                 // An increment reads its counter only if somebody uses the sum.
                 call.result().whenItMatters(operand::markAsMattering);
+            } else if (i > 0 && entry.changedOperand() == 0) {
+                operand.storeIn(call.operands().getFirst().place());
+                call.operands().getFirst().passTextTo(operand);
             } else {
                 operand.markAsMattering();
             }
@@ -142,7 +153,7 @@ final class TrustedCalls {
 
     private boolean isUndeclaredException(Call call) {
         return call.isConstructor()
-                && RuntimeException.class.isAssignableFrom(call.owner())
+                && (RuntimeException.class.isAssignableFrom(call.owner()) || call.owner() == AssertionError.class)
                 && Trust.isOfJdk(call.owner())
                 && declaredExceptions.stream()
                         .noneMatch(type -> type.isAssignableFrom(call.owner())
@@ -161,6 +172,7 @@ final class TrustedCalls {
             call.result().referents.add(Text.UNKNOWN);
         } else if (returnsContainer(call)) {
             search.putInto(call.result(), exchanged);
+            call.operands().forEach(call.result()::passTextTo);
         } else if (!returned.isPrimitive()) {
             exchanged.referents.observe(call.result().referents::add);
         }
@@ -215,7 +227,8 @@ final class TrustedCalls {
         if (declared.isInstance(held.value) && (!isReceiver || held.isLambda() || !declared.isInterface())) {
             search.calls.callBack(call.site(), held, declared, exchanged);
         }
-        if (isReceiver && held.isContainer() && Held.isView(resultType(call))) {
+        boolean mayGiveEntry = held.value instanceof Map && declared == Iterator.class;
+        if (isReceiver && held.isContainer() && (mayGiveEntry || Held.isView(resultType(call)))) {
             call.result().referents.add(held);
         }
     }

@@ -6,6 +6,7 @@ import dev.quorate.core.check.Heap.Slot;
 import dev.quorate.core.check.Routine.Site;
 import java.lang.constant.ConstantDescs;
 import java.lang.reflect.AccessFlag;
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -182,6 +183,6 @@ final class UnsavedState {
         return name.startsWith("java.util.ImmutableCollections")
                 || name.startsWith("java.util.Collections$Unmodifiable")
                 || name.startsWith("java.util.Collections$Empty")
-                || (held.value instanceof Object[] array && array.length == 0);
+                || (held.type().isArray() && Array.getLength(held.value) == 0);
     }
 }
