@@ -4,6 +4,7 @@ import dev.quorate.core.map.Totals;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.KeyProbe;
+import dev.quorate.core.service.KeySupport;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.time.Duration;
@@ -130,6 +131,7 @@ public final class KeyedCalls {
 
     /** Executes an operation, unless its key already has an outcome. Operations without a key are passed through. */
     public byte[] execute(Operation operation, Execution execution) throws Exception {
+        KeySupport.requireKeyKept(operation);
         Execution checked = call -> {
             if (call.hidesKey()) {
                 requireNoKey(call); // A second key would uncover a call that no wrapper has seen.
@@ -186,6 +188,8 @@ public final class KeyedCalls {
         expire(operation, id, room);
         Optional<KeptOutcome> kept = outcomes().find(id);
         if (request.get().call().isEmpty()) {
+            // An outcome is the service's unfiltered answer, which may show any part of the map.
+            service.serviceMap().requireWrappersAllow(operation.client(), KeyRange.withPrefix(Bytes.EMPTY));
             return kept.map(this::report).orElse(new byte[0]);
         }
         Operation call = operation.withBytes(request.get().call().get());

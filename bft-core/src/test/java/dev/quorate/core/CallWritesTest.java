@@ -170,14 +170,20 @@ class CallWritesTest {
     void noWrapperHidesTheWrites() {
         ReplicatedService refusingTooLate = new ForwardingService(new Steps("x")) {
             @Override
+            public boolean mayWatch(ClientId client, KeyRange range) {
+                return true;
+            }
+
+            @Override
             public byte[] execute(Operation operation) throws Exception {
                 throw new OperationRefusedException(super.execute(operation));
             }
         };
 
         for (ReplicatedService service : List.of(refusingTooLate, new HandWritten(new Steps("x")))) {
-            assertThat(batch(service, text("a"), keyed("?"), keyed("?"), LOOKUP).subList(1, 4))
+            assertThat(batch(service, text("a"), keyed("?"), keyed("?")).subList(1, 3))
                     .containsOnly(digest("x", "?"));
         }
+        assertThat(batch(refusingTooLate, LOOKUP)).containsOnly(digest("x", "?"));
     }
 }

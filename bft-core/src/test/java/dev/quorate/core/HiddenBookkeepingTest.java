@@ -385,6 +385,11 @@ class HiddenBookkeepingTest {
             }
             return super.execute(operation);
         }
+
+        @Override
+        public boolean mayWatch(ClientId client, KeyRange range) {
+            return true;
+        }
     }
 
     @ParameterizedTest
@@ -412,6 +417,84 @@ class HiddenBookkeepingTest {
         assertThat(seen).containsExactly(Bytes.wrap(text("put 01")));
         assertThat(OutcomeFormat.answer(lookup.value().toArray()).orElseThrow().result())
                 .isEqualTo(text("done"));
+    }
+
+    private ReplicatedService rebuildingOperations() {
+        return new ForwardingService(store) {
+            @Override
+            public byte[] execute(Operation sent) throws Exception {
+                return super.execute(operation(sent.toByteArray()));
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8,1,OK", "9,0,REFUSED"})
+    void aRetryDoesNotRunAgainBehindAWrapperThatRebuildsOperations(int level, int runs, Result.Outcome outcome) {
+        useLevel(level);
+        host(rebuildingOperations());
+        List<StateMap> executions = new ArrayList<>();
+        look = executions::add;
+
+        call(keyed("a", text("look 00")));
+        Result retry = call(keyed("a", text("look 00")));
+
+        assertThat(executions).hasSize(runs);
+        assertThat(retry.outcome()).isEqualTo(outcome);
+        assertThat(call("put 01")).as("without a key").isEqualTo("done");
+    }
+
+    @Test
+    void aLookupDoesNotBecomeAnEmptyCallBehindAHandWrittenWrapper() {
+        host(new HandWritten(rebuildingOperations()));
+
+        Result lookup = call(KeyedFormat.question(Digest.sha256(text("a"))));
+
+        assertThat(new String(lookup.value().toArray(), UTF_8)).contains("forward the original operation");
+    }
+
+    @Test
+    void aWrapperMayAddItsOwnOperationAfterTheOriginal() {
+        host(new ForwardingService(store) {
+            @Override
+            public byte[] execute(Operation sent) throws Exception {
+                super.execute(sent);
+                return super.execute(operation(text("count 00")));
+            }
+        });
+
+        assertThat(call(keyed("a", text("put 01"))).value()).isEqualTo(Bytes.wrap(text("1")));
+    }
+
+    @Test
+    void aLookupDoesNotShowWhatAWrapperHasRedacted() {
+        host(new ForwardingService(store) {
+            @Override
+            public byte[] execute(Operation operation) throws Exception {
+                super.execute(operation);
+                return text("redacted");
+            }
+
+            @Override
+            public boolean mayWatch(ClientId client, KeyRange range) {
+                return !range.contains(Bytes.fromHex("01"));
+            }
+        });
+        call(keyed("a", text("put 01")));
+
+        Result lookup = call(KeyedFormat.question(Digest.sha256(text("a"))));
+
+        assertThat(lookup.outcome()).isEqualTo(Result.Outcome.REFUSED);
+    }
+
+    @Test
+    void aLookupIsRefusedBehindAWrapperThatCannotBeAsked() {
+        host(new HandWritten(store));
+        call(keyed("a", text("put 01")));
+
+        Result lookup = call(KeyedFormat.question(Digest.sha256(text("a"))));
+
+        assertThat(new String(lookup.value().toArray(), UTF_8)).contains("extend ServiceWrapper");
     }
 
     @Test

@@ -56,6 +56,7 @@ public abstract class ServiceWrapper implements ReplicatedService {
     /**
      * Returns whether a client may see the entries of a range without calling a method: by a watch, in a page or a proof of a stored
      * collection, or in the journal. The wrapped service's own rules apply as well. This is asked from feature level 9.
+     * The lookup of an idempotency key's outcome asks for the whole map, because it shows the wrapped service's unfiltered answer.
      *
      * <p>A wrapper that overrides {@link #execute} or {@link #read} must override this too, or it refuses everyone, since clients could
      * otherwise read around its filter. One that only logs or counts returns true. The answer must be deterministic, and may depend

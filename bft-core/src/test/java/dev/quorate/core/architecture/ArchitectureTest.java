@@ -100,6 +100,7 @@ class ArchitectureTest {
             Map.entry("KeyedCalls -> map.Totals", "nor their share in its map's size"),
             Map.entry("KeptOutcomes -> map.Totals", "which they record"),
             Map.entry("KeyedCalls -> service.KeyProbe", "it tells the replica that keys are supported"),
+            Map.entry("KeyedCalls -> service.KeySupport", "which knows whether a wrapper has dropped one"),
             Map.entry("KeyedFormat -> service.KeyProbe", "that question loses no outcome"),
             Map.entry("FolderFiles -> runtime.EpochFile", "it writes the files that the checkers of receipts read"),
             Map.entry("SignedChange -> proof.Excerpt", "receipts quote the last line of a change"),

@@ -7,6 +7,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.map.UncontainedError;
+import dev.quorate.core.service.KeySupport;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.call.Call;
 import dev.quorate.objects.hosting.HostedObjects;
@@ -54,6 +55,7 @@ record SimulatedCalls(ObjectService service, RestoredTwin twin, Workload<?> work
 
     byte[] execute(Operation sent) throws Exception {
         if (needsSetUp()) {
+            KeySupport.requireKeyKept(sent); // The calls of the set-up do not replace this one.
             setUp(workload, sent);
         }
         return twin.execute(
