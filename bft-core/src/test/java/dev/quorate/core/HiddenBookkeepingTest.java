@@ -497,6 +497,20 @@ class HiddenBookkeepingTest {
         assertThat(new String(lookup.value().toArray(), UTF_8)).contains("extend ServiceWrapper");
     }
 
+    /** Otherwise a replica that has restarted since the raise would count other entries than its peers. */
+    @Test
+    void askingForTheSizeOutsideAHostChangesNoLaterResult() throws IOException {
+        assertThat(store.state().size()).isZero();
+        useLevel(8);
+        call("put 80ff");
+        useLevel(9);
+        String running = call("count 00");
+
+        host(restored(store, new Store()));
+
+        assertThat(call("count 00")).isEqualTo(running);
+    }
+
     @Test
     void everyAccessorOmitsTheKey() throws IOException {
         byte[] call = text("12345678");

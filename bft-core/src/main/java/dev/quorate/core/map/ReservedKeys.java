@@ -25,7 +25,7 @@ public final class ReservedKeys {
     /** Measures the entries under each prefix. That is done once, and {@link Tree#tally} follows their changes. */
     private final Map<Bytes, Function<StateMap, Totals>> measures = new TreeMap<>();
 
-    /** The totals of all reserved entries before the tally began; null until a service asks for the size of its map. */
+    /** The totals of all reserved entries before the tally began; null until a hosted service asks for the size of its map. */
     private Totals beforeTally;
 
     /** Those of the last operation. They apply only without a host. */
@@ -99,14 +99,18 @@ public final class ReservedKeys {
         if (!isHiding()) {
             return Totals.NONE;
         }
+        if (ServiceScope.rules().isEmpty()) {
+            return measure(tree); // The level may yet be 8, where the tally also counts the service's own writes.
+        }
         if (beforeTally == null) {
-            StateMap whole = Transaction.reading(tree, Budget.unlimited());
-            beforeTally = measures.values().stream()
-                    .map(measure -> measure.apply(whole))
-                    .reduce(Totals.NONE, Totals::plus)
-                    .minus(tree.tally());
+            beforeTally = measure(tree).minus(tree.tally());
         }
         return beforeTally.plus(tree.tally());
+    }
+
+    private Totals measure(Tree tree) {
+        StateMap whole = Transaction.reading(tree, Budget.unlimited());
+        return measures.values().stream().map(measure -> measure.apply(whole)).reduce(Totals.NONE, Totals::plus);
     }
 
     /** Another state has replaced the map. */
