@@ -10,6 +10,7 @@ import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,17 +47,23 @@ class RollingUpgradeTest {
     private final Map<Integer, Process> replicas = new TreeMap<>();
     private KvFolder folder;
 
+    /** A shell of the previous release, whose one session lasts through the whole upgrade. */
+    private Process oldClient;
+
+    private int oldCalls;
+
     @ParameterizedTest
     @CsvSource({"pbft, 4", "minbft, 3"})
     void nothingIsLostOnTheWayToTheNewestLevel(String protocol, int n) throws Exception {
         found(protocol, n);
         startAll(n, id -> PREVIOUS);
+        oldClient = launch(PREVIOUS, "old-client", "shell", folder.path().toString(), "--client=" + WRITERS);
         try (Writers writers = Writers.start(folder, folder.config(), WRITERS, "writer")) {
-            writers.awaitMore(WRITES_BETWEEN);
+            requireService(writers);
             requireUpgraded(0);
             for (int id = 0; id < n; id++) {
                 upgrade(id);
-                writers.awaitMore(WRITES_BETWEEN);
+                requireService(writers);
                 requireUpgraded(id + 1);
             }
             requireEverywhere("quorate_level " + PREVIOUS_LEVEL + ".0");
@@ -64,7 +71,7 @@ class RollingUpgradeTest {
 
             killAll();
             startAll(n, id -> id < 2 ? PREVIOUS : CURRENT); // No quorum can do without both of these.
-            writers.awaitMore(WRITES_BETWEEN);
+            requireService(writers);
             requireEverywhere("quorate_map_damages_total 0.0"); // The previous release reads what this one has stored.
             upgrade(0);
             upgrade(1);
@@ -74,7 +81,7 @@ class RollingUpgradeTest {
             awaitReady();
             for (int level = PREVIOUS_LEVEL + 1; level <= Versions.newestLevel(); level++) {
                 operate("upgrade", "level", folder.path().toString(), String.valueOf(level));
-                writers.awaitMore(WRITES_BETWEEN);
+                requireService(writers);
                 awaitReady();
                 requireEverywhere("quorate_level " + level + ".0");
             }
@@ -83,7 +90,7 @@ class RollingUpgradeTest {
                 requireThatThePreviousReleaseRefusesToStart();
             }
             startAll(n, id -> CURRENT);
-            writers.awaitMore(WRITES_BETWEEN);
+            requireService(writers);
             awaitReady();
 
             writers.stopAndCheck();
@@ -97,16 +104,23 @@ class RollingUpgradeTest {
         }
     }
 
+    /** Clients of both releases get results. */
+    private void requireService(Writers writers) throws Exception {
+        writers.awaitMore(WRITES_BETWEEN);
+        String value = "value-" + ++oldCalls + "-of-the-old-client";
+        String patient = " --timeout=" + Patience.LIMIT.toSeconds() + "\n";
+        oldClient.outputWriter().append("put old " + value + patient + "get old" + patient).flush();
+        Patience.eventually().until(() -> Files.readString(log("old-client")).contains(value));
+        assertThat(log("old-client")).content().doesNotContain("no result", "faulty");
+    }
+
     private void found(String protocol, int n) throws Exception {
         folder = new KvFolder(directory.resolve("cluster"));
-        Process init = launch(
-                PREVIOUS,
-                "init",
-                "init",
-                folder.path().toString(),
-                "--protocol=" + protocol,
-                "--replicas=" + n,
-                "--clients=" + (WRITERS + 1));
+        List<String> words = new ArrayList<>(List.of("init", folder.path().toString(), "--protocol=" + protocol, "--replicas=" + n, "--clients=" + (WRITERS + 1)));
+        if (protocol.equals("minbft")) {
+            words.add("--usig=ed25519");
+        }
+        Process init = launch(PREVIOUS, "init", words.toArray(String[]::new));
         assertThat(init.waitFor()).as(Files.readString(log("init"))).isZero();
         EarlierReleasesTest.moveToReservedPorts(folder);
         assertThat(folder.config().versions().level()).isEqualTo(PREVIOUS_LEVEL);
@@ -215,7 +229,14 @@ class RollingUpgradeTest {
     }
 
     @AfterEach
-    void killAll() {
+    void stop() {
+        killAll();
+        if (oldClient != null) {
+            oldClient.destroyForcibly();
+        }
+    }
+
+    private void killAll() {
         replicas.values().forEach(Process::destroyForcibly);
         replicas.values().forEach(replica -> replica.onExit().join());
     }
