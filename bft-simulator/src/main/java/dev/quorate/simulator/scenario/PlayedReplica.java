@@ -13,6 +13,7 @@ import dev.quorate.core.message.Message;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.MessageValidator;
@@ -135,8 +136,8 @@ public final class PlayedReplica implements SimNetwork.Node {
     }
 
     /**
-     * Starts voting for every proposal it receives and confirming the first root it hears for each checkpoint, so that its peers can rely on it
-     * like a correct backup. It sends nothing else unprompted.
+     * Starts voting for every proposal it receives, confirming the first root it hears for each checkpoint, and repeating its peers' replies
+     * except receipts, so that peers and clients can rely on it like a correct backup. It sends nothing else unprompted.
      */
     public void follow() {
         follows = true;
@@ -148,6 +149,15 @@ public final class PlayedReplica implements SimNetwork.Node {
             broadcast(seal(new Commit(id, p.view(), p.sequenceNumber(), p.digest())));
         } else if (message instanceof Checkpoint c && vouchedFor.add(c.sequenceNumber())) {
             broadcast(checkpoint(c.sequenceNumber().value(), c.root()));
+        }
+    }
+
+    /** It executes nothing, so it copies the replies of a replica that does. */
+    void overhear(Reply other) {
+        if (follows && other.signature().isEmpty()) {
+            reply(
+                    seal(new Reply(id, other.view(), other.request(), other.answer())),
+                    other.request().client().value());
         }
     }
 

@@ -9,6 +9,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.runtime.ReplicaCore;
 import dev.quorate.core.smr.Notice;
@@ -180,6 +181,10 @@ public final class Scenario {
     private boolean intercept(Packet packet, Peer to) {
         for (MessageValidator validator : validators.values()) {
             if (validator.validate(packet.frame(), packet.from()) instanceof Validation.Accepted accepted) {
+                if (accepted.message().message() instanceof Reply reply
+                        && !played.containsKey(reply.replica().value())) {
+                    played.values().forEach(each -> each.overhear(reply));
+                }
                 return valves.stream()
                         .anyMatch(valve ->
                                 valve.takes(packet, to, accepted.message().message()));

@@ -321,7 +321,7 @@ public final class CrashScripts {
         liar.send(liar.commit(0, 1, proposal.message().digest()), 1);
         scenario.runUntil(() -> scenario.executed(1).size() == 1, SOON);
 
-        Valve unheard = scenario.lose(Flow.all().from(1));
+        Valve unheard = scenario.lose(Flow.all().from(1).to(0, 2, 3));
         for (int i = 2; i <= 3; i++) {
             scenario.replica(i).crash(Ending.POWER_LOST);
             scenario.restart(i);

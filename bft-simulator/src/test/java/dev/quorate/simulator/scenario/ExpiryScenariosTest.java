@@ -108,7 +108,9 @@ class ExpiryScenariosTest {
     @ParameterizedTest
     @CsvSource({"PBFT, false", "PBFT, true", "MINBFT, false", "MINBFT, true"})
     void callsKeepTheirOrderIfTheTimeJumpsUnderAFullPipeline(Protocol protocol, boolean raises) {
-        scenario = cluster(protocol).versions(new Versions(raises ? 7 : 8, 0)).start();
+        scenario = cluster(protocol)
+                .versions(new Versions(raises ? Versions.oldestLevel() : Versions.newestLevel(), 0))
+                .start();
         ScriptedClient client = scenario.client(0);
         call(client, "count");
 

@@ -6,12 +6,10 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.View;
 import dev.quorate.core.message.Batch;
-import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.ReqViewChange;
 import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,9 +31,6 @@ final class SecondRequestTest {
                 .start();
         PlayedReplica primary = scenario.played(0);
         ScriptedClient client = scenario.client(0);
-        List<Reply> replies = new ArrayList<>();
-        scenario.lose(
-                Flow.of(Reply.class, reply -> !replies.add(reply))); // Only listens: a replica can compute results.
 
         primary.send(primary.seal(new ReqViewChange(primary.id(), new View(1))), 3); // Replica 3 leaves, alone.
         for (int at = 1; at <= requests; at++) {
@@ -46,9 +41,10 @@ final class SecondRequestTest {
             primary.send(primary.commit(0, at, batch.digest()), 1);
             scenario.runFor(MOMENT);
             if (at < requests) {
-                Reply right = replies.get(replies.size() - 1);
-                primary.reply(primary.seal(new Reply(primary.id(), View.ZERO, right.request(), right.answer())), 0);
-                scenario.runUntil(client::isIdle, MOMENT);
+                // As if the client had its result: one of release 2.0 believes replica 1 and the primary.
+                RequestId first =
+                        primary.received(Request.class).getFirst().message().id();
+                scenario.lose(Flow.of(Request.class, request -> request.id().equals(first)));
             }
         }
         for (int seconds = 0; seconds < 300 && !client.isIdle(); seconds++) {

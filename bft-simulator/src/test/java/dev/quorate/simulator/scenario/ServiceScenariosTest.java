@@ -160,7 +160,8 @@ final class ServiceScenariosTest {
 
         Valve primary = scenario.lose(Flow.all().across(0));
         ask(scenario, 1);
-        scenario.runUntil(client::isIdle, LATER);
+        // With PBFT, two of four are now faulty, so the call is executed but lacks a reply.
+        scenario.runUntil(() -> scenario.executed(1).size() == 6, LATER);
         scenario.runUntil(() -> scenario.status(VICTIM).view().compareTo(View.ZERO) > 0, LATER);
         // Of MinBFT's five a second one may be gone; then its vote is needed there, too.
         Valve another = scenario.lose(Flow.all().across(protocol == Protocol.PBFT ? 0 : 4));

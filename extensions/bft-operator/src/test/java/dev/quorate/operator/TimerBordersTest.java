@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Timers and receipts that meet changes, lost stores, call keys and recoveries. */
@@ -142,14 +141,12 @@ class TimerBordersTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"7, SERVICE_FAILED", "8, REFUSED"})
-    void aServiceWithoutKeysGivesNoReceiptForAKeyedCall(int level, InvocationException.Reason reason) throws Exception {
-        try (TestCluster cluster =
-                TestCluster.of(Debts::new).versions(new Versions(level, 0)).open()) {
+    @Test
+    void aServiceWithoutKeysGivesNoReceiptForAKeyedCall() throws Exception {
+        try (TestCluster cluster = TestCluster.of(Debts::new).open()) {
             assertThatThrownBy(new CallKey("any").on(cluster.client(0)).invokeWithReceipt("ann".getBytes(UTF_8))::get)
                     .cause()
-                    .hasFieldOrPropertyWithValue("reason", reason);
+                    .hasFieldOrPropertyWithValue("reason", InvocationException.Reason.REFUSED);
         }
     }
 }

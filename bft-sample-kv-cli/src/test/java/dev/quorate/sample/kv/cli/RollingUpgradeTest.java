@@ -109,14 +109,22 @@ class RollingUpgradeTest {
         writers.awaitMore(WRITES_BETWEEN);
         String value = "value-" + ++oldCalls + "-of-the-old-client";
         String patient = " --timeout=" + Patience.LIMIT.toSeconds() + "\n";
-        oldClient.outputWriter().append("put old " + value + patient + "get old" + patient).flush();
+        oldClient
+                .outputWriter()
+                .append("put old " + value + patient + "get old" + patient)
+                .flush();
         Patience.eventually().until(() -> Files.readString(log("old-client")).contains(value));
         assertThat(log("old-client")).content().doesNotContain("no result", "faulty");
     }
 
     private void found(String protocol, int n) throws Exception {
         folder = new KvFolder(directory.resolve("cluster"));
-        List<String> words = new ArrayList<>(List.of("init", folder.path().toString(), "--protocol=" + protocol, "--replicas=" + n, "--clients=" + (WRITERS + 1)));
+        List<String> words = new ArrayList<>(List.of(
+                "init",
+                folder.path().toString(),
+                "--protocol=" + protocol,
+                "--replicas=" + n,
+                "--clients=" + (WRITERS + 1)));
         if (protocol.equals("minbft")) {
             words.add("--usig=ed25519");
         }

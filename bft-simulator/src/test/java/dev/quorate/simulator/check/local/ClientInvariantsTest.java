@@ -43,8 +43,9 @@ final class ClientInvariantsTest {
     }
 
     @Test
-    void twoMatchingRepliesOfFourAreEnough() {
+    void threeMatchingRepliesOfFourAreEnough() {
         handles(reply(0, RESULT));
+        handles(reply(1, RESULT));
         handles(reply(2, RESULT), COMPLETE);
         client.holds();
     }
@@ -53,19 +54,18 @@ final class ClientInvariantsTest {
     void repeatedAndDifferingRepliesDoNotCount() {
         handles(reply(0, RESULT));
         handles(reply(2, Result.refused(Bytes.EMPTY)));
-        client.breaks(REPLY_QUORUM, "1 matching replies, and needs 2", () -> handles(reply(0, RESULT), COMPLETE));
+        client.breaks(REPLY_QUORUM, "1 matching replies, and needs 3", () -> handles(reply(0, RESULT), COMPLETE));
     }
 
     @Test
     void repliesOfAnEarlierEpochDoNotCount() {
         handles(reply(0, RESULT));
         handles(new ClientEvent.EpochBegan(client.config(), null));
-        client.breaks(REPLY_QUORUM, "1 matching replies, and needs 2", () -> handles(reply(2, RESULT), COMPLETE));
+        client.breaks(REPLY_QUORUM, "1 matching replies, and needs 3", () -> handles(reply(2, RESULT), COMPLETE));
     }
 
     @Test
-    void withFastReadsARequestNeedsAQuorum() {
-        client = new Script(Protocol.PBFT, true);
+    void twoAreNot() {
         handles(reply(0, RESULT));
         client.breaks(REPLY_QUORUM, "2 matching replies, and needs 3", () -> handles(reply(2, RESULT), COMPLETE));
     }
