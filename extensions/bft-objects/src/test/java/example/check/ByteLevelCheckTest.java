@@ -27,6 +27,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
@@ -274,5 +275,77 @@ class ByteLevelCheckTest {
     void aPredictionMayReadTheMachineButNotLeaveItInAField() {
         assertAccepted(new Predicting());
         assertRefused(new LeakingPrediction(), "LeakingPrediction.last");
+    }
+
+    static class Forwarding extends ServiceWrapper {
+        Forwarding() {
+            super(new SavedVault());
+        }
+
+        @Override
+        public Optional<String> methodOf(Operation operation) {
+            return Optional.of("%d".formatted(operation.bytes().length()));
+        }
+
+        @Override
+        public void snapshot(SnapshotWriter out) throws IOException {
+            wrapped().snapshot(out);
+        }
+
+        @Override
+        public void restore(SnapshotReader in) throws IOException {
+            wrapped().restore(in);
+        }
+    }
+
+    static final class Rationing extends Forwarding {
+        private int calls;
+
+        @Override
+        public byte[] execute(Operation operation) throws Exception {
+            return ++calls > 9 ? bytes("enough") : super.execute(operation);
+        }
+    }
+
+    @Test
+    void aCallToAnInheritedMethodDoesNotReachTheOtherMethods() {
+        assertAccepted(new Forwarding());
+        assertRefused(new Rationing(), "Rationing.calls");
+    }
+
+    static final class Chain extends MapService {
+        private record Link(Link next) {}
+
+        private Link first;
+
+        Chain(int length) {
+            for (int i = 0; i < length; i++) {
+                first = new Link(first);
+            }
+        }
+
+        private int length() {
+            int length = 0;
+            for (Link link = first; link != null; link = link.next) {
+                length++;
+            }
+            return length;
+        }
+
+        @Override
+        protected byte[] execute(Operation operation, StateMap state) {
+            return bytes(length());
+        }
+
+        @Override
+        protected StateView freezeFields() {
+            int length = length();
+            return out -> out.writeInt(length);
+        }
+    }
+
+    @Test
+    void aLongChainOfObjectsNeedsNoDeepStack() {
+        assertAccepted(new Chain(10_000));
     }
 }

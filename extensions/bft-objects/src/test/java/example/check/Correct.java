@@ -23,10 +23,12 @@ import java.security.spec.X509EncodedKeySpec;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +41,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Random;
+import java.util.Scanner;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -51,6 +55,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -537,6 +542,76 @@ final class Correct {
         @Override
         public String call(String text) {
             return prices.of(text);
+        }
+    }
+
+    static final class LoggedCounters implements Shop {
+        private static final Logger LOG = LoggerFactory.getLogger(LoggedCounters.class);
+        private final transient AtomicLong calls = new AtomicLong();
+        private final transient LongAdder characters = new LongAdder();
+        private final transient Set<String> seen = new HashSet<>();
+
+        @Override
+        public String call(String text) {
+            calls.incrementAndGet();
+            characters.add(text.length());
+            seen.add(text);
+            LOG.debug(
+                    "{} {} {} on {}",
+                    calls.get(),
+                    characters.sum(),
+                    seen.size(),
+                    Thread.currentThread().threadId());
+            return text;
+        }
+    }
+
+    static final class AgreedClock implements Shop {
+        private final transient Clock clock;
+
+        AgreedClock(Agreed agreed) {
+            InstantSource source = agreed::time;
+            clock = source.withZone(ZoneOffset.UTC);
+        }
+
+        @Override
+        public String call(String text) {
+            return LocalDate.now(clock).toString();
+        }
+    }
+
+    static final class UnreadableContainers implements Shop {
+        private final transient ThreadLocal<String> user = ThreadLocal.withInitial(() -> {
+            throw new IllegalStateException("not set");
+        });
+        private final transient List<String> events;
+
+        /** The view fails as a list does that another thread is changing. */
+        UnreadableContainers() {
+            List<String> all = new ArrayList<>();
+            events = all.subList(0, 0);
+            all.add("started");
+        }
+
+        @Override
+        public String call(String text) {
+            return text;
+        }
+    }
+
+    static final class Parsing implements Shop {
+        private final transient Properties settings = new Properties();
+
+        @Override
+        public String call(String text) {
+            try {
+                return Pattern.compile(text)
+                        + LocalDate.parse(new Scanner(text).nextLine()).toString();
+            } catch (DateTimeParseException e) {
+                return settings.getProperty("error", "no date: ") + e.getParsedString();
+            } catch (PatternSyntaxException e) {
+                return e.getDescription();
+            }
         }
     }
 }

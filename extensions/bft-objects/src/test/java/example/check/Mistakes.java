@@ -20,6 +20,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
+import java.sql.Timestamp;
 import java.text.DecimalFormat;
 import java.text.NumberFormat;
 import java.time.Clock;
@@ -43,6 +44,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -1078,6 +1080,50 @@ final class Mistakes {
             String last = LAST.get();
             LAST.set(text);
             return last;
+        }
+    }
+
+    @Reaches("SharedShuffle.RANDOM, which is changed")
+    static final class SharedShuffle implements Shop {
+        private static final Random RANDOM = new Random(1);
+
+        @Override
+        public String call(String text) {
+            List<String> words = Arrays.asList(text.split(" "));
+            Collections.shuffle(words, RANDOM);
+            return words.getFirst();
+        }
+    }
+
+    @Reaches("History.texts, which is changed")
+    static final class TextOfRecord implements Shop {
+        record History(List<String> texts) {}
+
+        private final transient History history = new History(new ArrayList<>());
+
+        @Override
+        public String call(String text) {
+            history.texts().add(text);
+            return history.toString();
+        }
+    }
+
+    @Reaches("environment")
+    static final class HeldProperties implements Shop {
+        private static final Properties SYSTEM = System.getProperties();
+
+        @Override
+        public String call(String text) {
+            return SYSTEM.getProperty(text);
+        }
+    }
+
+    @Reaches("default time zone")
+    static final class SqlTime implements Shop {
+
+        @Override
+        public String call(String text) {
+            return "" + Timestamp.valueOf(text).getTime();
         }
     }
 }

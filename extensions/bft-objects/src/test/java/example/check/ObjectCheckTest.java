@@ -11,6 +11,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.UnfitException;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -125,5 +126,14 @@ class ObjectCheckTest {
         assertThatThrownBy(() -> Shop.serviceOf(Correct.Decimals.class)
                         .predicting(Quote.class, () -> new Quote(null), _ -> true))
                 .hasMessageContaining("Quote.<init> reaches the machine's clock");
+    }
+
+    @Test
+    void aClassThatHasPassedIsCheckedAgainIfItHoldsAnotherZone() {
+        ObjectService.of(Shop.class, () -> new Stamping(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC)));
+
+        assertThatThrownBy(() -> ObjectService.of(
+                        Shop.class, () -> new Stamping(Clock.fixed(Instant.EPOCH, ZoneId.of("Asia/Kabul")))))
+                .hasMessageContaining("time zone");
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.core.check;
 
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.check.Classes.Signature;
 import dev.quorate.core.check.Classes.Target;
 import dev.quorate.core.check.Referent.Closure;
@@ -192,7 +193,10 @@ final class Calls {
         closuresOf(held, site).forEach(closure -> callBack(closure, exchanged));
         if (!held.isLambda()) {
             for (Class<?> supertype : Classes.withSupertypes(known)) {
-                callDeclared(site, held.type(), flowOf(held), supertype, _ -> true, exchanged);
+                // A service's methods are entry points. From here, a snapshot would seem to use all that they do.
+                if (!(Trust.isOfQuorate(supertype) && ReplicatedService.class.isAssignableFrom(supertype))) {
+                    callDeclared(site, held.type(), flowOf(held), supertype, _ -> true, exchanged);
+                }
             }
         }
     }

@@ -17,6 +17,7 @@ import java.time.format.DecimalStyle;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,7 +34,7 @@ enum Hazard {
     NETWORK(
             "the network",
             "Pass the data in a call or as a prediction, and send through an outbox",
-            "(javax?\\.(net|sql|nio\\.channels)|dev\\.quorate)\\..*"),
+            "(javax?\\.(net|sql(?!\\.(Date|Time))|nio\\.channels)|dev\\.quorate)\\..*"),
     CLOCK(
             "the machine's clock",
             "Use the agreed time: agreed.time(), or operation.time()",
@@ -45,7 +46,7 @@ enum Hazard {
     DEFAULT_ZONE(
             "the machine's default time zone",
             "Use java.time with a fixed offset, such as ZoneOffset.UTC",
-            ".*(systemDefault|TimeZone\\.getDefault|Calendar\\.).*"),
+            ".*(systemDefault|TimeZone\\.getDefault|Calendar\\.|sql\\.(Date|Time)).*"),
     DEFAULT_LOCALE(
             "the machine's default locale",
             "Pass Locale.ROOT, as in String.format(Locale.ROOT, ...) and toUpperCase(Locale.ROOT)",
@@ -63,7 +64,7 @@ enum Hazard {
             "the machine's environment",
             "Read it in the factory, pass it to the constructor, and declare it as a setting",
             "java\\.lang\\.(System\\.(getenv|getPropert.*)|Runtime\\.(getRuntime|.*Memory|availableProcessors|version)"
-                    + "|(Boolean|Integer|Long)\\.get.*|Thread\\.(currentThread|getName))"),
+                    + "|(Boolean|Integer|Long)\\.get.*|Thread\\.(currentThread|getName|threadId))"),
     THREADS(
             "other threads",
             "Do the work on the calling thread, and use a timer for what comes later",
@@ -124,10 +125,12 @@ enum Hazard {
             return Optional.empty();
         }
         return switch (value) {
+            // The second wraps the user's own source, such as agreed::time, which must not be asked outside a call.
             case Clock clock
-            when clock.equals(Clock.fixed(clock.instant(), clock.getZone())) -> ofValue(clock.getZone());
+            when clock.getClass().getSimpleName().matches("FixedClock|SourceClock") -> ofValue(clock.getZone());
             case InstantSource _ -> Optional.of(CLOCK);
             case SecureRandom _, ThreadLocalRandom _ -> Optional.of(RANDOMNESS);
+            case Properties properties -> unless(properties != System.getProperties(), ENVIRONMENT);
             case ZoneOffset _ -> Optional.empty();
             case ZoneId zone when zone == ZoneId.systemDefault() -> Optional.of(DEFAULT_ZONE);
             case ZoneId zone -> unless(zone.normalized() instanceof ZoneOffset, ZONE_RULES);

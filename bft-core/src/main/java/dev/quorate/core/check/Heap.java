@@ -153,7 +153,15 @@ final class Heap {
     }
 
     List<?> elementsOf(Object value) {
-        Stream<?> elements = switch (classes.isTrusted(value.getClass()) ? value : null) {
+        try {
+            return stream(value).limit(MAX_CONTENTS).filter(Heap::isObject).toList();
+        } catch (RuntimeException e) {
+            return List.of(); // Another thread is changing it, or a thread-local has no value outside a call.
+        }
+    }
+
+    private Stream<?> stream(Object value) {
+        return switch (classes.isTrusted(value.getClass()) ? value : null) {
             case Object[] array -> Arrays.stream(array);
             case Collection<?> collection -> collection.stream();
             case Map<?, ?> map -> Stream.concat(map.values().stream(), map.keySet().stream());
@@ -162,7 +170,6 @@ final class Heap {
             case ThreadLocal<?> local -> Stream.of((Object) local.get());
             case null, default -> Stream.empty();
         };
-        return elements.limit(MAX_CONTENTS).filter(Heap::isObject).toList();
     }
 
     Optional<Held> comparatorOf(Held container) {

@@ -286,8 +286,10 @@ final class MethodWalk {
         } else {
             // A concatenation, a switch on types, or a method of a record.
             result.computeFrom(operands);
+            List<Flow> components = readComponents(call, operands);
+            result.whenItMatters(() -> components.forEach(Flow::markAsMattering));
             if (call.name().equalsString("toString")) {
-                result.whenItMatters(becomingText(componentsOf(call)));
+                result.whenItMatters(becomingText(components));
             } else if (call.name().stringValue().startsWith("makeConcat")) {
                 result.whenItMatters(becomingText(operands));
             }
@@ -299,11 +301,16 @@ final class MethodWalk {
         return () -> values.forEach(value -> value.uses.add(Flow.Use.BECOMES_TEXT));
     }
 
-    private List<Flow> componentsOf(InvokeDynamicInstruction recordMethod) {
+    private List<Flow> readComponents(InvokeDynamicInstruction recordMethod, List<Flow> records) {
         List<Flow> components = new ArrayList<>();
         for (ConstantDesc argument : recordMethod.bootstrapArgs()) {
             if (argument instanceof DirectMethodHandleDesc getter) {
-                components.add(typed(search.newFlow(), getter.invocationType().returnType()));
+                for (Flow record : records) {
+                    Flow component =
+                            typed(search.newFlow(), getter.invocationType().returnType());
+                    search.fields.read(site, routine.code.owner(), getter.methodName(), Optional.of(record), component);
+                    components.add(component);
+                }
             }
         }
         return components;

@@ -116,7 +116,7 @@ public final class ServiceCheck {
                 .orElse(outermost);
     }
 
-    /** Instances of one class may hold different code, such as another clock or another wrapped service. */
+    /** Instances of one class may hold different code, such as another clock, zone or wrapped service. */
     private Set<String> classesIn(Object root) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<Object> parts = new ArrayList<>(List.of(root));
@@ -124,7 +124,7 @@ public final class ServiceCheck {
         for (int i = 0; i < Math.min(parts.size(), MAX_PARTS); i++) {
             Object part = parts.get(i);
             if (Heap.isObject(part) && seen.add(part)) {
-                names.add(part.getClass().getName());
+                names.add(part.getClass().getName() + Hazard.ofValue(part));
                 parts.addAll(heap.elementsOf(part));
                 examinedFields(part).forEach(field -> parts.add(heap.valueOf(field, part)));
             }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /** Stands in for the code that the search does not enter. It judges each call into the JDK, and guesses what becomes of the operands. */
@@ -105,8 +106,13 @@ final class TrustedCalls {
                         || PURE.matcher(call.owner().getName()).matches());
     }
 
-    private static boolean isLookUp(Call call) {
-        return Map.class.isAssignableFrom(call.owner()) && call.name().startsWith("get");
+    /** Whether it only reads a map's entry, a size or an atomic, as code does that logs a counter. */
+    private static boolean isLookUp(Call call, SafeMembers.Entry entry) {
+        return (Map.class.isAssignableFrom(call.owner()) && call.name().startsWith("get"))
+                || (Held.isView(call.owner()) && call.name().equals("size"))
+                || (call.owner().getPackageName().equals("java.util.concurrent.atomic")
+                        && hasResult(call)
+                        && entry.changedOperand() < 0);
     }
 
     /** Some compilers concatenate strings in this way. */
@@ -123,7 +129,7 @@ final class TrustedCalls {
         if (isPure(call)) {
             call.result().computeFrom(call.operands());
             return;
-        } else if (isLookUp(call)) {
+        } else if (isLookUp(call, entry)) {
             call.result().computeFrom(call.operands());
             call.result().readFrom(call.operands().getFirst().place());
             return;
@@ -208,7 +214,7 @@ final class TrustedCalls {
 
     private boolean changes(Call call, Held held, boolean isReceiver, boolean isChangedOperand) {
         if (search.classes.isTrusted(held.type())) {
-            return isChangedOperand || held.value instanceof Iterator;
+            return isChangedOperand || held.value instanceof Iterator || held.value instanceof RandomGenerator;
         }
         // The user's own method is searched instead.
         return isChangedOperand && (isReceiver ? !search.calls.isOverridden(held.type(), call) : !isCopy(call));

@@ -9,6 +9,7 @@ import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,7 +39,7 @@ final class UnsavedState {
 
     /** @param roots the services and replicated objects */
     List<Finding> findings(List<Held> roots) {
-        roots.forEach(this::save);
+        save(roots);
         List<Read> reads = heap.complete();
         searchOtherWriters(reads);
         Map<Field, Finding> findings = new LinkedHashMap<>();
@@ -47,13 +49,17 @@ final class UnsavedState {
         return List.copyOf(findings.values());
     }
 
-    private void save(Held held) {
-        if (!held.isSaved && !(held.value instanceof Enum)) {
-            held.isSaved = true;
-            heap.contents(held).forEach(this::save);
-            List.copyOf(held.slots.values()).stream()
-                    .filter(this::isSaved)
-                    .forEach(slot -> slot.held().ifPresent(this::save));
+    private void save(List<Held> roots) {
+        Queue<Held> open = new ArrayDeque<>(roots);
+        while (!open.isEmpty()) {
+            Held held = open.remove();
+            if (!held.isSaved && !(held.value instanceof Enum)) {
+                held.isSaved = true;
+                open.addAll(heap.contents(held));
+                held.slots.values().stream()
+                        .filter(this::isSaved)
+                        .forEach(slot -> slot.held().ifPresent(open::add));
+            }
         }
     }
 
