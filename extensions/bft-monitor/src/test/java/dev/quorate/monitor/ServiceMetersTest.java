@@ -44,19 +44,20 @@ class ServiceMetersTest {
         }
     };
 
-    /** Each call sets a timer that fails, and that takes a tenth of the quota while it waits. */
+    /** Each call sets a timer that fails, and takes a tenth of the quota. */
     private static final class Failing extends MapService {
         private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {
             throw new IllegalStateException("on purpose");
         });
 
         Failing() {
-            measureQuota(Limit.QUOTA_MIB, read -> state().size() / 20.0);
+            measureQuota(Limit.QUOTA_MIB, read -> state().size() / 10.0);
         }
 
         @Override
         protected byte[] execute(Operation call, StateMap state) throws Exception {
             timers.set(call, state, call.bytes(), call.time());
+            state.put(call.bytes(), call.bytes());
             return new byte[0];
         }
     }
