@@ -35,7 +35,7 @@ class ModulePathTest {
             requires dev.quorate.objects;
             requires dev.quorate.transport;
 
-            opens com.example.seats to dev.quorate.objects;
+            opens com.example.seats to dev.quorate.core, dev.quorate.objects;
         }
         """;
 
