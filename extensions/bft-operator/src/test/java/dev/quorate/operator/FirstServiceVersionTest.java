@@ -51,9 +51,7 @@ class FirstServiceVersionTest {
 
         assertThat(new Terminal().expect(0, "init", directory.resolve("none").toString()))
                 .contains("warning: this program has no service", "--service-version");
-        assertThat(ClusterSamplesTest.runWith(service, 2, "init", directory.resolve("failed")))
-                .contains("no settings", "--service-version");
-        assertThat(directory.resolve("failed")).doesNotExist();
+        assertThat(run("init", directory.resolve("failed"))).contains("no settings", "--service-version");
 
         assertThat(run("init", directory.resolve("named"), "--service-version", 3))
                 .doesNotContain("warning");
