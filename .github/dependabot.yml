@@ -15,8 +15,7 @@ updates:
       - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
       - dependency-name: net.jqwik:*
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # At feature level 7, replicas parse a signed configuration with it, so its verdicts on unusual texts are part of the
-      # replicated rules, and all replicas need the same version. The pin can go once no release serves level 7.
+      # Replicas parse the signed configurations in a log of level 7 with it, so its verdicts on unusual texts must stay the same.
       - dependency-name: org.snakeyaml:snakeyaml-engine
   - package-ecosystem: github-actions
     directory: /

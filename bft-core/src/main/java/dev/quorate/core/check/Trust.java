@@ -16,7 +16,6 @@ record Trust(List<String> vouched) {
 
     private static final List<String> LOGGING = List.of(
             "org.slf4j",
-            "java.util.logging",
             "java.lang.System$Logger",
             "org.apache.logging.log4j",
             "org.apache.commons.logging");
@@ -53,7 +52,7 @@ record Trust(List<String> vouched) {
     }
 
     static boolean isOfLogging(Class<?> type) {
-        return isIn(LOGGING, type);
+        return isIn(LOGGING, type) || "java.logging".equals(type.getModule().getName());
     }
 
     private static boolean isIn(List<String> scopes, Class<?> type) {
