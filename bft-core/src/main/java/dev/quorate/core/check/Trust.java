@@ -14,11 +14,8 @@ record Trust(List<String> vouched) {
     private static final List<String> QUORATE =
             List.of("dev.quorate.core", "dev.quorate.crypto", "dev.quorate.objects", "dev.quorate.simulator");
 
-    private static final List<String> LOGGING = List.of(
-            "org.slf4j",
-            "java.lang.System$Logger",
-            "org.apache.logging.log4j",
-            "org.apache.commons.logging");
+    private static final List<String> LOGGING =
+            List.of("org.slf4j", "java.lang.System$Logger", "org.apache.logging.log4j", "org.apache.commons.logging");
 
     private static final List<String> LIBRARIES = List.of("io.micrometer", "kotlin");
 
