@@ -24,6 +24,14 @@ class RemediesTest {
         return Class.forName(refused.getName() + "Mended").asSubclass(Shop.class);
     }
 
+    /** The advice on the environment ends with declaring the value. */
+    private static ObjectService withSettings(Class<? extends Shop> type) {
+        ObjectService service = Shop.serviceOf(type);
+        return type == Remedies.SettingMended.class
+                ? service.withSetting("vendor", System.getProperty("java.vendor"))
+                : service;
+    }
+
     @ParameterizedTest
     @MethodSource("refused")
     void theAdviceLeadsToAServiceThatRuns(Class<? extends Shop> type) throws Exception {
@@ -42,8 +50,7 @@ class RemediesTest {
     @MethodSource("refused")
     void thatServiceGivesTheSameResultsOnOtherMachines(Class<? extends Shop> type) throws Exception {
         Class<? extends Shop> mended = mended(type);
-        Simulation simulation =
-                ObjectSimulation.of(() -> Shop.serviceOf(mended)).mild();
+        Simulation simulation = ObjectSimulation.of(() -> withSettings(mended)).mild();
 
         simulation.requireHolds(1);
 
