@@ -55,7 +55,12 @@ final class LargeRequests {
 
     /** Whether the primary's uplink may be full. */
     boolean isBusy() {
-        return 2 * throughput.bytesPerTick() >= throughput.floorPerTick() || silentTicks() > 0;
+        return ordersMuch() || silentTicks() > 0;
+    }
+
+    /** Whether the primary has recently ordered at least half the floor. */
+    boolean ordersMuch() {
+        return 2 * throughput.bytesPerTick() >= throughput.floorPerTick();
     }
 
     /** The extra time for a call of this size. No other member can raise it. */

@@ -111,7 +111,7 @@ public class PrimaryMonitor {
     public void onTick(Progress progress) {
         tick++;
         large.onTick();
-        synchronizer.setBusy(large.isBusy());
+        synchronizer.setBusy(hasProposalsToFinish());
         lag.onTick(progress.scheduled(), progress.finished());
         if (!progress.scheduled().equals(scheduledBefore)) {
             silentTicks = 0;
@@ -123,6 +123,14 @@ public class PrimaryMonitor {
         synchronizer.onTick(progress.isReady() ? Math.max(0, silentTicks - large.silentTicks()) : 0);
         pressComplaint();
         trials.onTick(progress.scheduled(), large.isBusy());
+    }
+
+    /**
+     * A reservation alone earns the primary no notice, because a faulty client can make it in vain. Otherwise calls fail under
+     * {@code f} faulty primaries in the row {@code primary-feigns-full-uplink}.
+     */
+    private boolean hasProposalsToFinish() {
+        return synchronizer.isPrimary() || announced > 0 ? large.isBusy() : large.ordersMuch();
     }
 
     public void onStable(SequenceNumber checkpoint) {

@@ -85,12 +85,20 @@ class PrimaryMonitorTest extends TestParts {
 
     @Test
     void aBusyPrimaryGetsOneNoticeOfThreeTimeoutsInWhichAComplaintDoesNotLapse() {
-        monitor.onAnnounced(1_000_000);
+        monitor.onProposalAnnounced(1_000_000);
         asksWithin(TENURE);
         assertThat(asksAfterComplaint(1, 0)).isFalse();
         assertThat(asksWithin(29)).isFalse();
 
         assertThat(asksWithin(1)).isTrue();
+    }
+
+    @Test
+    void aReservationAloneEarnsNoNotice() {
+        monitor.onAnnounced(1_000_000);
+        asksWithin(TENURE);
+
+        assertThat(asksAfterComplaint(1, 0)).isTrue();
     }
 
     /** The second primary has a long tenure of two hundred status intervals. */
@@ -99,7 +107,7 @@ class PrimaryMonitorTest extends TestParts {
     void aBusyPrimaryGetsNoNoticeIfItCouldSeeTheEndOfItsLongTenureComing(int age, boolean asksAtOnce) {
         parts.synchronizer.enter(new View(2));
         asksWithin(age - 1);
-        monitor.onAnnounced(1_000_000);
+        monitor.onProposalAnnounced(1_000_000);
         asksWithin(1);
 
         assertThat(asksAfterComplaint(1, 0)).isEqualTo(asksAtOnce);
