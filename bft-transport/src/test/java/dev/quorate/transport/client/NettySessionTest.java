@@ -77,14 +77,17 @@ class NettySessionTest {
         signatures.set(0);
         NettySession session = new NettySession(loop, loop, core, new Rejections("a test"));
 
-        loop.submit(() -> {
-                    for (int read = 0; read < 8; read++) {
-                        session.read(Bytes.EMPTY, new CompletableFuture<>());
-                    }
-                })
-                .get();
+        CompletableFuture<Integer> counted = new CompletableFuture<>();
 
-        assertThat(loop.submit(signatures::get).get()).isEqualTo(1);
+        loop.execute(() -> {
+            for (int read = 0; read < 8; read++) {
+                session.read(Bytes.EMPTY, new CompletableFuture<>());
+            }
+            // Queued before any timer can be: a session that has waited for a while signs a probe, too.
+            loop.execute(() -> counted.complete(signatures.get()));
+        });
+
+        assertThat(counted.get()).isEqualTo(1);
     }
 
     @Test
