@@ -1,11 +1,15 @@
 package dev.quorate.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterFolder;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Versions;
+import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectService;
+import dev.quorate.testing.Counter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -56,6 +60,20 @@ class FirstServiceVersionTest {
         assertThat(run("init", directory.resolve("named"), "--service-version", 3))
                 .doesNotContain("warning");
         assertThat(versionIn("named")).isEqualTo(3);
+    }
+
+    @Test
+    void aReplicaRefusesAGuessThatItsServiceProvesWrong() throws IOException {
+        Path guessed = directory.resolve("guessed");
+        new Terminal().expect(0, "init", guessed.toString(), "--replicas", "1", "--base-port", "" + Ports.next());
+        ClusterFolder folder = new ClusterFolder(guessed);
+
+        assertThatThrownBy(() -> folder.start(0, service.get()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("--service-version 3");
+
+        folder.start(0, new Counter()).close();
+        assertThat(guessed.resolve("service-version.guessed")).doesNotExist();
     }
 
     @Test

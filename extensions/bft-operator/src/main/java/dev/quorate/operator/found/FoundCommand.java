@@ -107,6 +107,7 @@ public class FoundCommand implements Callable<Integer> {
         Files.createDirectories(path);
         makeOwnFiles(path);
         Fingerprint fingerprint = founding.write(path);
+        options.markGuess(path);
         ClusterConfig config = program.config(path);
         PrintWriter out = spec.commandLine().getOut();
         new ClusterSummary(config, path, cards).print(out);
