@@ -48,7 +48,7 @@ final class KeyedFormat {
 
     /** Empty for every other operation. */
     static Optional<Request> request(Bytes operation) {
-        if (operation.length() < HEADER_BYTES || !operation.first(MARK.length()).equals(MARK)) {
+        if (operation.length() < HEADER_BYTES || !operation.startsWith(MARK)) {
             return Optional.empty();
         }
         Bytes key = operation.first(HEADER_BYTES).last(Digest.LENGTH);

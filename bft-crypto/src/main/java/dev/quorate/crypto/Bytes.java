@@ -2,6 +2,7 @@ package dev.quorate.crypto;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -119,6 +120,39 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns a buffer that wraps these bytes without copying. The rules of {@link #unsafeArray()} apply. */
     public ByteBuffer unsafeBuffer() {
         return ByteBuffer.wrap(array, offset, length);
+    }
+
+    /** Takes a part of an array. */
+    @FunctionalInterface
+    public interface SliceFunction<T> {
+        T apply(byte[] array, int offset, int length);
+    }
+
+    /**
+     * Hands these bytes to a library that takes a part of an array. The rules of {@link #unsafeArray()} apply. For internal use only.
+     */
+    public <T> T unsafeApply(SliceFunction<T> function) {
+        return function.apply(array, offset, length);
+    }
+
+    /**
+     * Returns whether these bytes begin with {@code prefix}.
+     *
+     * @since 3.0
+     */
+    public boolean startsWith(Bytes prefix) {
+        return length >= prefix.length
+                && Arrays.equals(
+                        array,
+                        offset,
+                        offset + prefix.length,
+                        prefix.array,
+                        prefix.offset,
+                        prefix.offset + prefix.length);
+    }
+
+    void addTo(MessageDigest hash) {
+        hash.update(array, offset, length);
     }
 
     public String toHex() {

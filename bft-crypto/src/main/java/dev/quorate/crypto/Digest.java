@@ -44,8 +44,18 @@ public final class Digest implements Comparable<Digest> {
 
     /** Returns the SHA-256 of {@code bytes}. */
     public static Digest sha256(Bytes bytes) {
+        return sha256(Bytes.EMPTY, bytes);
+    }
+
+    /**
+     * Returns the SHA-256 of {@code head} followed by {@code rest}, and copies neither.
+     *
+     * @since 3.0
+     */
+    public static Digest sha256(Bytes head, Bytes rest) {
         MessageDigest sha = SHA_256.get();
-        sha.update(bytes.unsafeBuffer());
+        head.addTo(sha);
+        rest.addTo(sha);
         return new Digest(sha.digest());
     }
 

@@ -28,6 +28,16 @@ class BytesPropertyTest {
     }
 
     @Property(seed = "1")
+    void bytesStartOnlyWithTheirPrefixes(@ForAll byte[] left, @ForAll byte[] right) {
+        Bytes whole = Bytes.wrap(left);
+        Bytes rest = whole.last(left.length / 2);
+        Bytes other = Bytes.wrap(right);
+
+        assertThat(rest.startsWith(rest.first(rest.length() / 2))).isTrue();
+        assertThat(rest.startsWith(other)).isEqualTo(rest.toHex().startsWith(other.toHex()));
+    }
+
+    @Property(seed = "1")
     void aPartOfAnArrayIsLikeAnArrayOfItsOwn(@ForAll byte[] before, @ForAll byte[] content, @ForAll byte[] after) {
         byte[] all = ByteBuffer.allocate(before.length + content.length + after.length)
                 .put(before)

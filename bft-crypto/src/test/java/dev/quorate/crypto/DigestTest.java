@@ -29,6 +29,14 @@ class DigestTest {
                 .hasSameHashCodeAs(whole);
     }
 
+    @Test
+    void hashesOnlyTheBytesOfSlices() {
+        Bytes text = Bytes.wrap("-abc-".getBytes(US_ASCII));
+
+        assertThat(Digest.sha256(text.first(2).last(1), text.last(3).first(2)))
+                .isEqualTo(Digest.sha256("abc".getBytes(US_ASCII)));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 31, 33})
     void hasThirtyTwoBytes(int length) {

@@ -12,7 +12,7 @@ public class ClientParts {
         return quorums.certificate();
     }
 
-    /** A request as it is signed under these versions. Replies that match then show that the replicas have written the same data. */
+    /** Makes a request ask for the digest of its writes, if these versions allow that. */
     public Request askingForWrites(Request request, Versions versions) {
         return request.askingForWrites(versions);
     }

@@ -82,14 +82,19 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
         return new StateMap.Entry(leaf.node.key(entry).compact(), leaf.node.value(entry, source));
     }
 
-    /** Reads the nodes that {@link #next} would read, but copies nothing. Returns the key, which shares its leaf's memory. */
-    final Bytes skip() {
+    /** Reads the nodes that {@link #next} would read, but copies nothing. */
+    final void skip() {
         Place leaf = nextLeaf();
         int entry = advance(leaf);
         if (leaf.node.isChild(entry)) {
             leaf.node.child(entry).follow(source);
         }
-        return leaf.node.key(entry);
+    }
+
+    /** The key of the entry that has just been skipped, which shares its leaf's memory. */
+    final Bytes skippedKey() {
+        Place leaf = path.element();
+        return leaf.node.key(leaf.next - step);
     }
 
     private Place nextLeaf() {

@@ -22,6 +22,9 @@ public final class ReservedKeys {
     /** In key order. One may lie within another. */
     private final List<KeyRange> ranges = new ArrayList<>();
 
+    /** The same as prefixes, for the lookup that every read and write makes. */
+    private Bytes[] prefixes = {};
+
     /** Measures the entries under each prefix. That is done once, and {@link Tree#tally} follows their changes. */
     private final Map<Bytes, Function<StateMap, Totals>> measures = new TreeMap<>();
 
@@ -44,6 +47,7 @@ public final class ReservedKeys {
         measures.put(prefix, measure);
         ranges.add(KeyRange.withPrefix(prefix));
         ranges.sort(Comparator.comparing(KeyRange::from));
+        prefixes = measures.keySet().toArray(Bytes[]::new);
     }
 
     /** Hides nothing from a service that is itself a part of the library, and shows its map to no user's code. */
@@ -73,12 +77,12 @@ public final class ReservedKeys {
     private boolean isHiding() {
         return !isAlwaysRevealed
                 && !REVEALED.isBound()
-                && ServiceScope.rules().orElse(lastRules).has(Versions.Feature.HIDDEN_BOOKKEEPING);
+                && ServiceScope.rulesOr(lastRules).has(Versions.Feature.HIDDEN_BOOKKEEPING);
     }
 
     /** The prefix that hides a key from the running code, if any. */
     Optional<Bytes> prefixHiding(Bytes key) {
-        return prefixOf(key).filter(prefix -> isHiding());
+        return contains(key) && isHiding() ? prefixOf(key) : Optional.empty();
     }
 
     boolean contains(Bytes key) {
@@ -86,9 +90,9 @@ public final class ReservedKeys {
     }
 
     private Optional<Bytes> prefixOf(Bytes key) {
-        for (KeyRange range : ranges) {
-            if (range.contains(key)) {
-                return Optional.of(range.from());
+        for (Bytes prefix : prefixes) {
+            if (key.startsWith(prefix)) {
+                return Optional.of(prefix);
             }
         }
         return Optional.empty();
@@ -99,7 +103,7 @@ public final class ReservedKeys {
         if (!isHiding()) {
             return Totals.NONE;
         }
-        if (ServiceScope.rules().isEmpty()) {
+        if (!ServiceScope.isHosted()) {
             return measure(tree); // The level may yet be 8, where the tally also counts the service's own writes.
         }
         if (beforeTally == null) {

@@ -25,9 +25,9 @@ final class Scrubber {
         NodeSource counted = id -> count(source.load(id));
         Cursor entries = Cursor.ascending(counted.load(root.node()), next, Optional.empty(), counted);
         while (entries.hasNext()) {
-            Bytes key = entries.skip();
+            entries.skip();
             if (bytes.get() - before >= STEP_BYTES) {
-                next = KeyRange.key(key).to().orElseThrow();
+                next = KeyRange.key(entries.skippedKey()).to().orElseThrow();
                 return;
             }
         }

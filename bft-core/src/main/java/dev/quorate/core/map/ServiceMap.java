@@ -185,8 +185,12 @@ public final class ServiceMap {
 
     /** A watch sees only what the service sees. */
     private void showToWatches(SequenceNumber at, List<Change> changes) {
+        if (!hidesAny(changes)) {
+            history.add(at, changes);
+            return;
+        }
         List<Change> shown = new ArrayList<>(changes.size());
-        BitSet hiddenFirstBytes = new BitSet(0);
+        BitSet hiddenFirstBytes = new BitSet();
         for (Change change : changes) {
             if (reserved.prefixHiding(change.key()).isEmpty()) {
                 shown.add(change);
@@ -196,6 +200,15 @@ public final class ServiceMap {
         }
         history.add(at, shown);
         permissions.onUnwatchedWrites(at, hiddenFirstBytes);
+    }
+
+    private boolean hidesAny(List<Change> changes) {
+        for (Change change : changes) {
+            if (reserved.prefixHiding(change.key()).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Writes entries of the library's own, beside an operation. No limit can fail that, and no watch sees it. */

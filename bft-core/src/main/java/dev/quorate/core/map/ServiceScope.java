@@ -5,7 +5,6 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.Versions;
-import java.util.Optional;
 
 /**
  * Connects a host with the maps of the service that it is calling. A host cannot reach a map behind a hand-written wrapper, so the map
@@ -14,7 +13,7 @@ import java.util.Optional;
 public final class ServiceScope {
     private static final ScopedValue<ServiceScope> CURRENT = ScopedValue.newInstance();
 
-    /** The say of the wrappers around a map. */
+    /** Asks the wrappers around a map. */
     @FunctionalInterface
     public interface Wrappers {
         /** Refuses a client that may not watch, page or prove these keys of that map. */
@@ -42,18 +41,23 @@ public final class ServiceScope {
 
     /** See {@link CallWrites#add}. */
     static void onWritten(long digest) {
-        if (CURRENT.isBound()) {
+        if (isHosted()) {
             CURRENT.get().writes.add(digest);
         }
     }
 
-    /** Empty if no host is calling, as in a unit test. */
-    static Optional<CallRules> rules() {
-        return CURRENT.isBound() ? Optional.of(CURRENT.get().rules) : Optional.empty();
+    /** False in a unit test. */
+    static boolean isHosted() {
+        return CURRENT.isBound();
+    }
+
+    /** The rules of the host that is calling. */
+    static CallRules rulesOr(CallRules withoutHost) {
+        return isHosted() ? CURRENT.get().rules : withoutHost;
     }
 
     static void requireWrappersAllow(ServiceMap map, ClientId client, KeyRange range) throws OperationRefusedException {
-        if (CURRENT.isBound() && CURRENT.get().rules.has(Versions.Feature.WRAPPERS_DECIDE)) {
+        if (isHosted() && CURRENT.get().rules.has(Versions.Feature.WRAPPERS_DECIDE)) {
             CURRENT.get().wrappers.requireMayWatch(map, client, range);
         }
     }

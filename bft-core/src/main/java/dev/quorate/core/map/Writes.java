@@ -24,6 +24,10 @@ public record Writes(Digest digest, Optional<String> dropped) {
 
     /** Adds what a transaction leaves behind, in whichever order it has written that. */
     Writes with(List<Change> transaction, Predicate<Bytes> isOmitted) {
+        if (transaction.size() == 1) {
+            Change only = transaction.getFirst();
+            return isOmitted.test(only.key()) ? this : with(only.key(), only.value());
+        }
         SortedMap<Bytes, Optional<Bytes>> last = new TreeMap<>();
         for (Change change : transaction) {
             if (!isOmitted.test(change.key())) {
@@ -45,7 +49,7 @@ public record Writes(Digest digest, Optional<String> dropped) {
                 .array();
         return new Writes(
                 Digest.sha256(
-                        digest.toArray(),
+                        hash(),
                         lengths,
                         key.unsafeArray(),
                         value.orElse(Bytes.EMPTY).unsafeArray()),
@@ -56,7 +60,7 @@ public record Writes(Digest digest, Optional<String> dropped) {
     long shortDigest() {
         return digest.equals(NONE.digest)
                 ? Result.NO_WRITES
-                : digest.toBytes().unsafeBuffer().getLong();
+                : ByteBuffer.wrap(hash()).getLong();
     }
 
     Writes dropping(String write) {
@@ -65,6 +69,10 @@ public record Writes(Digest digest, Optional<String> dropped) {
 
     /** Adds those of further calls. The digest changes even if they wrote nothing. */
     public Writes followedBy(Writes later) {
-        return new Writes(Digest.sha256(digest.toArray(), later.digest.toArray()), dropped.or(later::dropped));
+        return new Writes(Digest.sha256(hash(), later.hash()), dropped.isPresent() ? dropped : later.dropped);
+    }
+
+    private byte[] hash() {
+        return digest.toBytes().unsafeArray();
     }
 }

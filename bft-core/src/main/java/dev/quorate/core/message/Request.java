@@ -115,7 +115,7 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
     /** A copy that asks for the digest of its writes, if it is a call and these versions allow that. */
     public Request askingForWrites(Versions versions) {
         boolean asks = isForService() && versions.has(Versions.Feature.WRITES_IN_REPLIES);
-        return new Request(id, operation, kind, span, deadline, asks);
+        return asks == asksForWrites ? this : new Request(id, operation, kind, span, deadline, asks);
     }
 
     /** Whether it only uses up its number if it is ordered at this agreed time. */

@@ -72,7 +72,7 @@ public final class CallLog {
 
         private static int crc(Bytes bytes) {
             CRC32C crc = new CRC32C();
-            crc.update(bytes.unsafeBuffer());
+            crc.update(bytes.unsafeArray());
             return (int) crc.getValue();
         }
 

@@ -62,8 +62,9 @@ final class Segments {
         }
         DiskFile made = disk.create(Layout.SPARE);
         try {
+            byte[] zeros = new byte[Math.min(ZEROS_BYTES, length)];
             for (int at = 0; at < length; at += ZEROS_BYTES) {
-                made.write(at, ByteBuffer.allocate(Math.min(ZEROS_BYTES, length - at)));
+                made.write(at, ByteBuffer.wrap(zeros, 0, Math.min(ZEROS_BYTES, length - at)));
             }
             return made;
         } catch (IOException | RuntimeException e) {

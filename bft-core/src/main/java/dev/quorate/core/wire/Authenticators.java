@@ -75,7 +75,7 @@ public final class Authenticators {
         if (keys.isEmpty()) {
             return Bytes.EMPTY;
         }
-        Digest content = Digest.sha256(request.signedBytes());
+        Digest content = request.signedDigest();
         ByteBuffer tags = ByteBuffer.allocate(keys.size() * SharedKey.TAG_BYTES);
         keys.forEach(key -> tags.put(key.tag(content)));
         return Bytes.wrap(tags.array());

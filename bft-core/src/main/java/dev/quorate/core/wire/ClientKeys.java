@@ -58,7 +58,7 @@ public final class ClientKeys implements Predicate<Envelope> {
         if (request.body().isEmpty() || !clients.containsKey(client)) {
             return false;
         }
-        Digest content = Digest.sha256(request.signedBytes());
+        Digest content = request.signedDigest();
         return keys.computeIfAbsent(client, this::derive)
                 .filter(key -> key.verify(content, request.body(), self))
                 .isPresent();

@@ -20,7 +20,7 @@ public final class Drafts {
 
     /** The digest that the USIG certifies for a draft; empty if the record is no draft. */
     public static Optional<Digest> digestOf(Bytes record) {
-        return parse(record).map(draft -> Digest.sha256(draft.signedBytes()));
+        return parse(record).map(draft -> draft.signedDigest());
     }
 
     /** The frame that is made of a draft and its UI. */

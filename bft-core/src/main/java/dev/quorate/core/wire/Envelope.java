@@ -7,6 +7,7 @@ import dev.quorate.core.message.MessageType.Proof;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Signed;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import dev.quorate.usig.UniqueIdentifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -98,13 +99,22 @@ public record Envelope(
         if (type == MessageType.MIN_PAST) {
             return MessageCodec.said(payload); // The UI was given for something else: this only quotes it.
         }
-        return ByteBuffer.allocate(DOMAIN.length + clusterId.length() + NUMBERS + payload.length())
+        return header(payload.length()).put(payload.unsafeBuffer()).array();
+    }
+
+    /** The digest of the {@link #signedBytes}. */
+    Digest signedDigest() {
+        return type == MessageType.MIN_PAST
+                ? Digest.sha256(signedBytes())
+                : Digest.sha256(Bytes.wrap(header(0).array()), payload);
+    }
+
+    private ByteBuffer header(int roomAfter) {
+        return ByteBuffer.allocate(DOMAIN.length + clusterId.length() + NUMBERS + roomAfter)
                 .put(DOMAIN)
-                .put(clusterId.unsafeBuffer())
+                .put(clusterId.unsafeArray())
                 .putInt(type.code())
                 .putInt(sender)
-                .putLong(membershipEpoch)
-                .put(payload.unsafeBuffer())
-                .array();
+                .putLong(membershipEpoch);
     }
 }
