@@ -139,10 +139,14 @@ enum Engines {
 
     private static StoreException unavailable(DirectoryDisk disk, boolean holdsMap, IOException cause) {
         String onHeap = "start Java with -D" + PROPERTY + "=false";
+        String problem =
+                "the map in " + disk.directory().resolve(Layout.ROCKSDB) + " needs RocksDB, but " + cause.getMessage();
+        if (cause.getCause() instanceof IllegalCallerException) {
+            return new StoreException(StoreException.Reason.FAILED, problem, cause); // It names the only remedy.
+        }
         return new StoreException(
                 StoreException.Reason.FAILED,
-                "the map in " + disk.directory().resolve(Layout.ROCKSDB) + " needs RocksDB, but " + cause.getMessage()
-                        + ". Run the replica with bft-state-rocksdb on a machine where its native library loads. Or"
+                problem + ". Run the replica with bft-state-rocksdb on a machine where its native library loads. Or"
                         + (holdsMap
                                 ? ", if the other replicas are healthy, delete that directory and " + onHeap
                                         + ": the replica then fetches the map from them, and holds it on the heap"

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.LoggerFactory;
 
 /**
  * A store backed by the files in one directory, which the javadoc of this package describes. Never interrupt a thread that
@@ -40,6 +41,9 @@ public final class FileStore implements ReplicaStore {
     private final StoreException interrupted;
 
     private volatile LogFiles log;
+
+    /** Of the open {@link #log}. */
+    private volatile IdentityFile identity;
 
     private volatile StoreException failure;
     private volatile boolean closed;
@@ -149,7 +153,7 @@ public final class FileStore implements ReplicaStore {
         SnapshotFiles snapshots = new SnapshotFiles(disk, reading.snapshots());
         FileStore store = new FileStore(disk, owner, settings, engines, lock, snapshots);
         if (!reading.isLost()) { // Else everything stays as it is, for whoever wants to know what happened.
-            store.log = LogFiles.open(disk, reading, settings);
+            store.openLog(reading);
             snapshots.discardBelow(new SequenceNumber(reading.log().state.floor()));
             snapshots.tidyUp();
             // Not part of tidyUp, which also runs while other threads may be writing such files.
@@ -159,7 +163,12 @@ public final class FileStore implements ReplicaStore {
                 }
             }
         }
-        return new OpenedStore(store, StoreReader.recovered(disk, reading, snapshots.kept()));
+        return new OpenedStore(store, StoreReader.recovered(disk, reading, snapshots.kept(), snapshots::onRead));
+    }
+
+    private void openLog(StoreReader.Reading reading) throws IOException {
+        identity = reading.identity().orElseThrow();
+        log = LogFiles.open(disk, reading, settings);
     }
 
     @Override
@@ -299,7 +308,7 @@ public final class FileStore implements ReplicaStore {
                     log.close();
                 }
                 LogFiles.startOver(disk, owner, settings, newestSnapshot);
-                log = LogFiles.open(disk, StoreReader.read(disk), settings);
+                openLog(StoreReader.read(disk));
             });
         }
         snapshotsLock.lock();
@@ -342,17 +351,40 @@ public final class FileStore implements ReplicaStore {
     @Override
     public Optional<DiskUse> inspect() throws StoreException {
         synchronized (logLock) {
-            checkUsable();
-            attempt(this::requireFiles);
+            boolean hasSnapshots = snapshotsLock.tryLock(); // One that is being written checks its own files.
+            try {
+                checkUsable();
+                attempt(() -> requireFiles(hasSnapshots));
+            } finally {
+                if (hasSnapshots) {
+                    snapshotsLock.unlock();
+                }
+            }
         }
         return useOf(disk);
     }
 
-    private void requireFiles() throws IOException {
+    /** Writes again what a restart needs and the directory lacks. Only then does it fail for a lock that is gone. */
+    private void requireFiles(boolean hasSnapshots) throws IOException {
         for (String segment : log.writer().fileNames()) {
             disk.requirePresent(segment);
         }
         disk.requirePresent(Layout.MARK);
+        Set<String> present = new TreeSet<>(disk.list());
+        List<String> written = new ArrayList<>(hasSnapshots ? snapshots.rewriteMissing(present) : List.of());
+        if (!present.contains(Layout.IDENTITY)) {
+            identity.write(disk);
+            written.add(Layout.IDENTITY);
+        }
+        if (!written.isEmpty()) {
+            disk.syncNames();
+            LoggerFactory.getLogger(FileStore.class)
+                    .warn(
+                            "{} files of the store in {}, such as {}, were deleted while it ran, and have been written again. Stop whatever deletes them",
+                            written.size(),
+                            disk,
+                            written.getFirst());
+        }
         disk.requirePresent(Layout.IDENTITY);
     }
 
@@ -368,7 +400,7 @@ public final class FileStore implements ReplicaStore {
                 try (lock;
                         LogFiles open = log) {
                     if (open != null && failure == null) {
-                        requireFiles();
+                        requireFiles(true);
                         open.finish();
                     }
                 } catch (IOException e) {

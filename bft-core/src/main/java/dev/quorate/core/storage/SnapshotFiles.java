@@ -6,7 +6,6 @@ import dev.quorate.core.storage.disk.DiskFile;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +16,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /**
  * The snapshots of a store. A chunk is a file that is named by its digest, so that consecutive snapshots share what is equal in
@@ -27,8 +28,8 @@ final class SnapshotFiles {
     private final NavigableMap<SequenceNumber, SnapshotFile> kept = new TreeMap<>();
     /** How often each chunk occurs in these. */
     private final Map<Digest, Integer> uses = new TreeMap<>();
-    /** Chunks that were written or read by this instance, and so are known to be sound. */
-    private final Set<Digest> sound = new TreeSet<>();
+    /** The chunks that this instance has written or read. The replica holds the same bytes, so they cost no memory. Thread-safe. */
+    private final Map<Digest, Bytes> held = new ConcurrentSkipListMap<>();
 
     private SequenceNumber floor = SequenceNumber.ZERO;
 
@@ -77,15 +78,14 @@ final class SnapshotFiles {
     void keep(Snapshot snapshot) throws IOException {
         boolean written = false;
         for (Snapshot.Chunk chunk : snapshot.chunks()) {
-            if (!sound.contains(chunk.digest())
-                    && read(disk, SnapshotFile.of(chunk)).isEmpty()) {
-                Layout.writeAside(
-                        disk,
-                        Layout.chunk(chunk.digest()),
-                        ByteBuffer.wrap(chunk.content().unsafeArray()).asReadOnlyBuffer());
+            SnapshotFile.Part part = SnapshotFile.of(chunk);
+            if (held.containsKey(chunk.digest())
+                    ? !isThere(disk, part)
+                    : read(disk, part).isEmpty()) {
+                write(chunk.digest(), chunk.content());
                 written = true;
             }
-            sound.add(chunk.digest());
+            held.put(chunk.digest(), chunk.content());
         }
         if (written) {
             disk.syncNames();
@@ -99,6 +99,33 @@ final class SnapshotFiles {
             deleteUnneeded(List.of(before));
         }
         deleteOld();
+    }
+
+    private void write(Digest digest, Bytes content) throws IOException {
+        Layout.writeAside(disk, Layout.chunk(digest), content.unsafeBuffer().asReadOnlyBuffer());
+    }
+
+    /** Writes again whatever files of the snapshots are not present, and returns their names, which are not synced yet. */
+    List<String> rewriteMissing(Set<String> present) throws IOException {
+        List<String> written = new ArrayList<>();
+        for (Map.Entry<Digest, Bytes> chunk : held.entrySet()) {
+            if (uses.containsKey(chunk.getKey()) && !present.contains(Layout.chunk(chunk.getKey()))) {
+                write(chunk.getKey(), chunk.getValue());
+                written.add(Layout.chunk(chunk.getKey()));
+            }
+        }
+        for (SnapshotFile file : kept.values()) {
+            if (!present.contains(Layout.snapshot(file.sequenceNumber()))) {
+                file.write(disk);
+                written.add(Layout.snapshot(file.sequenceNumber()));
+            }
+        }
+        return written;
+    }
+
+    /** The opener of the store has read this chunk. */
+    void onRead(Digest digest, Bytes content) {
+        held.putIfAbsent(digest, content);
     }
 
     /** Deletes the snapshots below a sequence number, except the newest of all; from now on. */
@@ -132,7 +159,7 @@ final class SnapshotFiles {
             for (SnapshotFile.Part part : file.chunks()) {
                 if (!uses.containsKey(part.digest())) {
                     disk.delete(Layout.chunk(part.digest()));
-                    sound.remove(part.digest());
+                    held.remove(part.digest());
                 }
             }
         }
@@ -161,7 +188,8 @@ final class SnapshotFiles {
     }
 
     /** A snapshot that is there, for whoever opened the store. */
-    record Stored(Disk disk, SnapshotFile file, boolean isComplete) implements StoredSnapshot {
+    record Stored(Disk disk, SnapshotFile file, boolean isComplete, BiConsumer<Digest, Bytes> onRead)
+            implements StoredSnapshot {
         @Override
         public SequenceNumber sequenceNumber() {
             return file.sequenceNumber();
@@ -184,7 +212,10 @@ final class SnapshotFiles {
 
         @Override
         public Optional<Bytes> chunk(int index) {
-            return read(disk, file.chunks().get(index));
+            SnapshotFile.Part part = file.chunks().get(index);
+            Optional<Bytes> content = read(disk, part);
+            content.ifPresent(bytes -> onRead.accept(part.digest(), bytes));
+            return content;
         }
     }
 }

@@ -28,7 +28,7 @@ public final class StoppedStore implements Closeable {
         this.disk = disk;
         this.lock = lock;
         StoreReader.Reading reading = StoreReader.read(disk);
-        Recovered usable = StoreReader.recovered(disk, reading, reading.snapshots());
+        Recovered usable = StoreReader.recovered(disk, reading, reading.snapshots(), (_, _) -> {});
         owner = reading.identity().map(IdentityFile::owner);
         List<LogEntry.Logged> records = new ArrayList<>();
         if (usable.condition() != Condition.INTACT) {

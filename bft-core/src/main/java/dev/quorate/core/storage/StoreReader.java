@@ -3,12 +3,15 @@ package dev.quorate.core.storage;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.Finding.Category;
 import dev.quorate.core.storage.disk.Disk;
+import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 
 /** Reads a store's files and determines its condition. Writes nothing. */
 final class StoreReader {
@@ -161,7 +164,8 @@ final class StoreReader {
     }
 
     /** What the caller of an opening gets to know; {@code kept} are the snapshots, the oldest first. */
-    static Recovered recovered(Disk disk, Reading reading, List<SnapshotFile> kept) throws IOException {
+    static Recovered recovered(Disk disk, Reading reading, List<SnapshotFile> kept, BiConsumer<Digest, Bytes> onRead)
+            throws IOException {
         List<Finding> all = new ArrayList<>(reading.findings);
         List<StoredSnapshot> snapshots = new ArrayList<>();
         for (SnapshotFile file : kept) {
@@ -176,7 +180,7 @@ final class StoreReader {
                         missing + " of its " + file.chunks().size()
                                 + " chunks are missing or have a wrong length, and have to come from other replicas"));
             }
-            snapshots.add(new SnapshotFiles.Stored(disk, file, missing == 0));
+            snapshots.add(new SnapshotFiles.Stored(disk, file, missing == 0, onRead));
         }
         Collections.reverse(snapshots);
         boolean lost = reading.isLost();

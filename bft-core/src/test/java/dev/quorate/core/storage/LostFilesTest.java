@@ -42,7 +42,7 @@ class LostFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*", "lock", "identity"})
+    @ValueSource(strings = {"*", "lock"})
     void anIdleStoreFailsWithoutAFileThatItCannotSave(String glob) throws IOException {
         try (ReplicaStore store = open()) {
             assertThat(store.inspect().orElseThrow().usedBytes()).isPositive();
@@ -111,6 +111,50 @@ class LostFilesTest {
             assertThat(opened.recovered().records()).hasSize(closesAtOnce ? 2 : 3);
             assertThat(engine.get(key)).contains(key);
         }
+    }
+
+    private static Snapshot snapshot(int at) {
+        return new Snapshot(
+                new SequenceNumber(at), Bytes.EMPTY, Bytes.EMPTY, List.of(Snapshot.Chunk.of(Bytes.fromHex("07"))));
+    }
+
+    /** The store holds none of these open. It has only read the chunk since its start. */
+    @ParameterizedTest
+    @CsvSource({
+        "chunk-*, inspect",
+        "chunk-*, checkpoint",
+        "chunk-*, close",
+        "snapshot-*, inspect",
+        "identity, inspect",
+        "'{identity,chunk-*,snapshot-*}', close",
+        "'{lock,identity,mark,chunk-*,snapshot-*}', failure"
+    })
+    void aFileThatARestartNeedsIsWrittenAgain(String glob, String occasion) throws IOException {
+        try (ReplicaStore first = open()) {
+            first.keep(snapshot(1));
+        }
+        OpenedStore second = FileStore.in(folder.resolve("store")).open(OWNER);
+        List<Path> before = PrivateFiles.list(folder.resolve("store"));
+        try (ReplicaStore store = second.store()) {
+            assertThat(second.recovered().snapshots().getFirst().chunk(0)).isPresent();
+            delete(glob);
+            assertThat(PrivateFiles.list(folder.resolve("store"))).hasSizeLessThan(before.size());
+
+            switch (occasion) {
+                case "inspect" -> store.inspect();
+                case "checkpoint" -> store.keep(snapshot(2));
+                case "failure" -> assertThatThrownBy(store::inspect).hasMessageContaining("deleted or unmounted");
+                default -> {}
+            }
+
+            assertThat(PrivateFiles.list(folder.resolve("store")).containsAll(before))
+                    .isEqualTo(occasion.equals("inspect") || occasion.equals("checkpoint"));
+        }
+
+        OpenedStore third = FileStore.in(folder.resolve("store")).open(OWNER);
+        third.store().close();
+        assertThat(third.recovered().condition()).isEqualTo(Condition.INTACT);
+        assertThat(third.recovered().snapshots().getFirst().chunk(0)).contains(Bytes.fromHex("07"));
     }
 
     @Test

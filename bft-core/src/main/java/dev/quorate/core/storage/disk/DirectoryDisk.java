@@ -132,7 +132,9 @@ public final class DirectoryDisk implements Disk {
             return; // The usual case after a sync. So the directory is the same, too.
         }
         DirectoryLock held = lock;
-        if (held != null) {
+        // A job that deletes by age takes the lock, too. Open files are saved all the same, if this is still their
+        // directory.
+        if (held != null && (file == null || !hasIntactFile())) {
             held.requireHeld();
         }
         if (file == null) {
@@ -140,6 +142,15 @@ public final class DirectoryDisk implements Disk {
         } else {
             file.saveIfDeleted();
         }
+    }
+
+    private boolean hasIntactFile() throws IOException {
+        for (ChannelFile file : inUse.values()) {
+            if (file.isIntact()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Every user of the directory leaves the lock file behind, so a directory without that file is not in use. */

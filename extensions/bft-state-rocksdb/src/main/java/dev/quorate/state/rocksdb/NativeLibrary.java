@@ -99,13 +99,17 @@ final class NativeLibrary {
     /** Only the linker's words tell a missing dependency from a directory that forbids execution. */
     static String advice(Throwable failure) {
         String words = failure.toString();
-        if (words.contains("libstdc++") || words.contains("libgcc")) {
+        if (failure instanceof IllegalCallerException) {
+            return "Java denies native access: start it with --enable-native-access=ALL-UNNAMED, or on the module path with the modules that docs/operate/jvm-options.md lists";
+        } else if (words.contains("libstdc++") || words.contains("libgcc")) {
             return "It needs the C++ runtime: install libstdc++, on Alpine with 'apk add libstdc++'";
         } else if (UNFIT.matcher(words).find()) {
             return "The rocksdbjni jar must contain a library for this system (" + System.getProperty("os.name")
                     + " on " + System.getProperty("os.arch")
                     + "), and the system needs all libraries that the linker names";
         }
-        return "It is unpacked into the directory that -Djava.io.tmpdir names, which must have 20 MB free and allow execution";
+        return failure instanceof IOException || words.contains("failed to map segment")
+                ? "It is unpacked into the directory that -Djava.io.tmpdir names, which must have 20 MB free and allow execution"
+                : "See docs/operate/platforms.md for what it needs";
     }
 }

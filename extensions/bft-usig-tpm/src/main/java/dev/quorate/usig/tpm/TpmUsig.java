@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * An open USIG. It connects to the TPM for each identifier, and holds nothing there in between.
@@ -39,6 +41,9 @@ final class TpmUsig implements Usig {
 
     private final DirectoryLock lock;
     private final Certifier certifier;
+
+    /** A TPM may admit only one connection at a time. */
+    private final Lock deviceInUse = new ReentrantLock();
 
     private volatile UnconfirmedUis unconfirmed;
     private volatile Budget budget;
@@ -150,13 +155,14 @@ final class TpmUsig implements Usig {
             throw new IllegalStateException(maxUnconfirmed() + " identifiers are unconfirmed");
         }
         isStopped = true; // Until this call succeeds.
-        inspect();
+        requireFiles();
         nextStart = System.nanoTime() + expectedUiTime().toNanos();
         // Paid first, so that a replica that keeps crashing cannot wear the chip for free.
         budget = budget.at(nowMillis()).spendOne();
         budget.write(directory, System.currentTimeMillis());
         long counter = unconfirmed.last() + 1;
         IssuedUi issued;
+        deviceInUse.lock();
         try (Tpm tpm = tpms.connect(device)) {
             tpm.outlastThrottlingWhile(() -> !isClosing);
             // After TPM2_Clear, these handles may be another USIG's. One name is enough to notice that.
@@ -166,6 +172,8 @@ final class TpmUsig implements Usig {
             }
             certifier.advance(tpm, counter, message);
             issued = certifier.certify(tpm, counter, message);
+        } finally {
+            deviceInUse.unlock();
         }
         append(issued);
 
@@ -250,8 +258,20 @@ final class TpmUsig implements Usig {
         budget.write(directory, System.currentTimeMillis());
     }
 
+    /** Reads the counter, which wears nothing. That is not needed while an identifier is being made. */
     @Override
     public void inspect() throws IOException {
+        requireFiles();
+        if (deviceInUse.tryLock()) {
+            try (Tpm tpm = tpms.connect(device)) {
+                Commands.nvReadCounter(tpm, state.layout().counter());
+            } finally {
+                deviceInUse.unlock();
+            }
+        }
+    }
+
+    private void requireFiles() throws IOException {
         Path file = directory.resolve(State.FILE.name());
         if (!PrivateFiles.exists(file)) {
             throw new UsigStateException(

@@ -46,6 +46,20 @@ class TpmUsigTest extends OnSwtpm {
     }
 
     @Test
+    void anInspectionOnlyReadsTheTpmAndNoticesThatItIsGone() throws IOException {
+        provider.init(context("a"), 0);
+        try (Usig usig = open(context("a"))) {
+            wiring.takeSent();
+            usig.inspect();
+            assertThat(wiring.takeSent()).containsExactly(Command.NV_READ.code());
+
+            swtpm.close();
+
+            assertThatThrownBy(usig::inspect).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
     @Tag("long")
     void aFullJournalRefusesAndSurvivesARestart() throws IOException {
         provider.init(context("a"), 0);
