@@ -76,20 +76,24 @@ class ClientTest {
         int size = patient.config().limits().get(Limit.MAX_OPERATION_BYTES);
         try (SSLServerSocket first = TestPeer.listen(patient.port(0), patient.replica(0));
                 SSLServerSocket second = TestPeer.listen(patient.port(1), patient.replica(1));
+                SSLServerSocket third = TestPeer.listen(patient.port(2), patient.replica(2));
                 BftClient client = patient.connect(0)) {
             List<CompletableFuture<byte[]>> results = Stream.generate(() -> client.invoke(new byte[size]))
                     .limit(20)
                     .toList();
-            try (TestPeer primary = TestPeer.accept(first)) {
+            try (TestPeer primary = TestPeer.accept(first);
+                    TestPeer other = TestPeer.accept(third)) {
                 try (TestPeer backup = TestPeer.accept(second)) {
                     RequestId question = openSession(patient, primary, 0);
                     openSession(patient, backup, 1);
+                    openSession(patient, other, 2);
                     // These results open the congestion window for the other eight.
                     for (int i = 1; i <= 12; i++) {
                         RequestId request = new RequestId(question.client(), question.session(), i);
-                        admitUntilCall(patient, primary, Map.of(0, primary, 1, backup));
+                        admitUntilCall(patient, primary, Map.of(0, primary, 1, backup, 2, other));
                         reply(patient, primary, 0, request, Bytes.EMPTY);
                         reply(patient, backup, 1, request, Bytes.EMPTY);
+                        reply(patient, other, 2, request, Bytes.EMPTY);
                     }
                     results.get(11).join();
                 }

@@ -23,6 +23,7 @@ import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.core.storage.disk.DiskInUseException;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.testing.FirstCasesInGate;
+import dev.quorate.testing.LocalEffectsOnly;
 import dev.quorate.testing.Patience;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -49,6 +50,7 @@ class HealthTest {
         }
 
         @Override
+        @LocalEffectsOnly
         public byte[] execute(Operation operation) {
             gate.join();
             return new byte[0];

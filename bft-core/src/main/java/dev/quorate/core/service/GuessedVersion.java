@@ -3,7 +3,9 @@ package dev.quorate.core.service;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
+import dev.quorate.crypto.DurableWrite;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -14,7 +16,7 @@ public record GuessedVersion(Path folder) {
         """;
 
     public void mark() throws IOException {
-        Files.writeString(file(), TEXT);
+        DurableWrite.FOLDER_FILE.replace(file(), TEXT.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Removes the mark if the guess was right, and throws a {@link ConfigException} otherwise. */

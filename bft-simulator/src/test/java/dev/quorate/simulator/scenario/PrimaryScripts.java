@@ -151,7 +151,10 @@ public final class PrimaryScripts {
         ScriptedClient client = scenario.client(0);
         scenario.lose(Flow.all().from(0).to(1));
         scenario.lose(Flow.all().from(0).toClients());
-        for (int i = 1; i <= 20; i++) {
+        client.invoke("add x 1");
+        scenario.runUntil(() -> client.results().size() == 1, LATER);
+        View firstResultView = scenario.status(2).view();
+        for (int i = 2; i <= 20; i++) {
             int expected = i;
             client.invoke("add x 1");
             scenario.runUntil(() -> client.results().size() == expected, LATER);
@@ -162,6 +165,8 @@ public final class PrimaryScripts {
                     LATER);
         }
         assertThat(client.results().get(20L)).isEqualTo("20");
+        // The client needs that backup's replies, so a view change would also help, but only once a tenure has ended.
+        assertThat(firstResultView).isEqualTo(View.ZERO);
     }
 
     /** P8: the primary leaves a gap in the sequence numbers, and uses up the window. */

@@ -69,7 +69,7 @@ class CallKeyLevelsTest {
             BftClient client = cluster.client(0);
 
             assertThatThrownBy(() -> counter(KEY.on(client)).add(1))
-                    .hasMessageContaining("upgrade level DIR 7")
+                    .hasMessageContaining("upgrade level DIR 8")
                     .isInstanceOfSatisfying(
                             InvocationException.class,
                             e -> assertThat(e.reason()).isEqualTo(InvocationException.Reason.REFUSED));

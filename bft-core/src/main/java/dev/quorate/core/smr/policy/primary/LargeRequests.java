@@ -24,6 +24,7 @@ final class LargeRequests {
     private final long mostCallTicks;
     private final long maxBytes;
     private final Recent largest;
+    private final Recent largestOrdered;
     private long tick;
 
     LargeRequests(Limits limits, int n) {
@@ -35,10 +36,12 @@ final class LargeRequests {
         mostCallTicks = 2L * limits.get(Limit.CLIENT_TIMEOUT) / 3 / intervalMillis;
         maxBytes = limits.get(Limit.MAX_OPERATION_BYTES);
         largest = Recent.highest(mostTicks + timeoutTicks);
+        largestOrdered = Recent.highest(mostTicks + timeoutTicks);
     }
 
     void onOrdered(long bytes) {
         throughput.add(bytes);
+        largestOrdered.add(Math.min(bytes, maxBytes), tick);
         onAnnounced(bytes);
     }
 
@@ -58,9 +61,9 @@ final class LargeRequests {
         return ordersMuch() || silentTicks() > 0;
     }
 
-    /** Whether the primary has recently ordered at least half the floor. */
+    /** Whether the primary has recently ordered at least half the floor, or a very large request. */
     boolean ordersMuch() {
-        return 2 * throughput.bytesPerTick() >= throughput.floorPerTick();
+        return 2 * throughput.bytesPerTick() >= throughput.floorPerTick() || silentTicks(largestOrdered) > 0;
     }
 
     /** The extra time for a call of this size. No other member can raise it. */
@@ -74,7 +77,11 @@ final class LargeRequests {
 
     /** For how long the primary may be silent beyond the view timeout. A measured throughput can only shorten that. */
     long silentTicks() {
-        long bytes = largest.value(tick).orElse(0);
+        return silentTicks(largest);
+    }
+
+    private long silentTicks(Recent sizes) {
+        long bytes = sizes.value(tick).orElse(0);
         // A single request shows no rate: it may have been in flight for longer than the measurement.
         long measured = throughput.recentBytes() >= 2 * bytes ? throughput.bytesPerTick() / 2 : 0;
         return extraTicks(bytes, Math.max(throughput.floorPerTick(), measured));
