@@ -191,8 +191,8 @@ def follow(cluster, folder):
 def vouch(cluster, history, epoch, signed, signatures, changes):
     """Requires more than f signatures with trusted keys, and returns these keys and remarks on them."""
     if history and epoch > cluster.epoch:
-        require(epoch in history, f"the receipt names epoch {epoch}, to which the history does not lead from this cluster.yaml")
-        cluster = history[epoch]
+        require(epoch in history or epoch > max(history), f"the receipt names epoch {epoch}, which the history lacks")
+        cluster = history[min(epoch, max(history))]
     remarks = {"epoch": epoch} if epoch <= cluster.epoch else {"epoch": epoch, "epoch verified": False}
     signers = cluster.signers(signed, signatures)
     for change in changes:
@@ -804,8 +804,6 @@ def judge(trusted, known, decisions, keys, facts, is_state):
         yield f"the receipt may be forged: its signatures would not suffice in epoch {short[0]}. {afresh if short[0] > epoch else remedy}"
     if has_ended and (epoch not in trusted.recorded_epochs or at > trusted.recovered.get(epoch, at)):
         yield f"the receipt may have been undone: its epoch has ended, and your cluster.yaml does not rule out a recovery. {remedy}"
-    if epoch > newest.epoch:
-        yield f"the receipt may be forged or undone: your cluster.yaml is older than its epoch. {remedy}"
 
 
 def require_certain(warnings, strict):

@@ -1,6 +1,6 @@
 # One replica, which sees only its own key. Apply this once for each replica that you run. For replica 2, from its folder:
 #
-#   kubectl create configmap seats-2 --from-file=cluster.yaml
+#   kubectl create configmap seats-2 --from-file=cluster.yaml --from-file=settings.list
 #   kubectl create secret generic seats-2 --from-file=replica-2.key
 #   kubectl create secret generic seats-2-first-start --from-literal=new=true
 #   sed -e s/NUMBER/2/g -e s/AVAILABLE/3/ -e s/VOLUME/data/ -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes.yaml | kubectl apply -f -

@@ -1,5 +1,6 @@
 // Calls two gateways through the types that openapi-typescript has made from their descriptions.
 // Arguments: the starter's URL, the URL of a service that returns its argument, and the token.
+import { EventSource } from "eventsource";
 import createClient from "openapi-fetch";
 import type { paths as Seats } from "./seats.js";
 import type { paths as Echo, components } from "./echo.js";
@@ -18,6 +19,17 @@ console.log((await seats.GET("/outcome", { params })).data?.result);
 console.log((await seats.POST("/Seats/booked")).data?.["20F"]);
 const proof = await seats.GET("/Seats/names/proof", { params: { query: { key: "20F" } } });
 console.log(proof.data?.entries[0].value);
+
+// The standard EventSource cannot send a header. This one also resumes after the last event when it reconnects.
+const watch = new EventSource(`${seatsUrl}/Seats/names/watch`, {
+  fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, ...headers } }),
+});
+const next = (type: string) => new Promise<MessageEvent>((resolve) => watch.addEventListener(type, resolve, { once: true }));
+await next("start");
+const changes = next("changes");
+await seats.POST("/Seats/book", { params: { header: { "Idempotency-Key": "order-19" } }, body: { seat: "21A", name: "ed" } });
+console.log(JSON.parse((await changes).data)[0].key);
+watch.close();
 
 const payment: components["schemas"]["Payment"] = {
   id: (2n ** 63n - 1n).toString(),

@@ -74,7 +74,10 @@ public final class FirmFigures {
 
     private static ObjectService service(boolean hasJournal) {
         ObjectService service = ObjectService.of(Values.class, Stored::new);
-        return hasJournal ? service.withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30))) : service;
+        return hasJournal
+                ? service.withJournal(
+                        JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30))
+                : service;
     }
 
     private static Turns.Caller puts(BftClient client) {

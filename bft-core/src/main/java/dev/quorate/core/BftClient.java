@@ -33,7 +33,8 @@ public interface BftClient extends AutoCloseable {
      * default an hour of agreed time, or never.
      *
      * <p>{@link InvocationException.Reason#OVERLOADED} means that the operation was not sent, so it is safe to retry later. It would
-     * have missed its deadline, or 64 times {@code requestsPerSession} operations were already queued.
+     * have missed its deadline, 64 times {@code requestsPerSession} operations were already queued, or the operations of all clients
+     * already took a quarter of the heap.
      *
      * <p>A full queue fails the future before this method returns, so refusals do not delay the results of accepted operations.
      *

@@ -59,7 +59,7 @@ public record Fingerprint(Bytes value) {
 
     /**
      * Reads the service's settings from a directory, and returns each file's content in UTF-8, by file name. They are the
-     * {@code .properties} files that {@code settings.list} names, which is written when a party joins or a replica first starts. In a
+     * {@code .properties} files that {@code settings.list} names, which is written when a party joins. In a
      * directory without that list they are all such files, and {@link BftClient#backUp} refuses them, since some may be private.
      */
     public static SortedMap<String, Bytes> settings(Path folder) throws IOException {

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.Card.Role;
 import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.proof.HandoverFrames;
 import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.core.runtime.TrustedReplicas;
 import dev.quorate.crypto.Bytes;
@@ -111,10 +112,23 @@ record FolderFiles(ClusterFolder folder, int replica) implements ReplicaFiles {
     }
 
     @Override
+    public void keepFrames(long epoch, Bytes frames) throws IOException {
+        EpochFile.FRAMES.keep(folder, epoch, frames);
+    }
+
+    @Override
+    public Optional<Bytes> frames(long epoch) {
+        return read(EpochFile.FRAMES.in(folder, epoch), HandoverFrames.MAX_FILE_BYTES);
+    }
+
+    @Override
     public Optional<Bytes> configuration(long epoch) {
+        return read(EpochFile.CONFIGURATION.in(folder, epoch), ClusterConfigYaml.MAX_FILE_BYTES);
+    }
+
+    private static Optional<Bytes> read(Path file, int maxBytes) {
         try {
-            return Optional.of(Bytes.wrap(
-                    UserFiles.read(EpochFile.CONFIGURATION.in(folder, epoch), ClusterConfigYaml.MAX_FILE_BYTES)));
+            return Optional.of(Bytes.wrap(UserFiles.read(file, maxBytes)));
         } catch (IOException e) {
             return Optional.empty(); // Earlier releases kept none.
         }

@@ -23,7 +23,7 @@ public record Identity(PrivateKey key) {
             throw new ConfigException("there is no key file " + file);
         }
         if (KeyFiles.isExposed(file)) {
-            throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file
+            throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + PrivateFiles.quote(file)
                     + " (if it is a mounted secret, mount it with mode 0440)");
         }
         try {

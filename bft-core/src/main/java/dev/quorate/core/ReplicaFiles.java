@@ -36,6 +36,22 @@ public interface ReplicaFiles {
      */
     default void keepHandover(long epoch, Bytes configuration, Bytes handover) throws IOException {}
 
+    /**
+     * Called like {@link #keepHandover}, with the messages that lead an outdated client into that epoch.
+     *
+     * @since 3.0
+     */
+    default void keepFrames(long epoch, Bytes frames) throws IOException {}
+
+    /**
+     * Returns what {@link #keepFrames} has got for an epoch, for a replica that has lost its store.
+     *
+     * @since 3.0
+     */
+    default Optional<Bytes> frames(long epoch) {
+        return Optional.empty();
+    }
+
     /** Called when an epoch begins with a reconfiguration that this replica has executed. */
     default void keepChange(long epoch, SignedChange change) throws IOException {}
 

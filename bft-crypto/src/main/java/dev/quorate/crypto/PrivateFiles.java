@@ -30,6 +30,14 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
+    /** A path as one writes it in a shell. */
+    public static String quote(Path path) {
+        String text = path.toString().startsWith("-") ? "./" + path : path.toString();
+        return text.matches("[A-Za-z0-9_./:@%+-][A-Za-z0-9_./:@%+=~-]*")
+                ? text
+                : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /**
      * Returns whether a file or a directory exists. Unlike {@link Files#exists}, it throws if the answer is unknown, after a disk
      * error or without permission to look: a file mistaken for missing might be recreated.

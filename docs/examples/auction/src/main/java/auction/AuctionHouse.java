@@ -31,6 +31,7 @@ public final class AuctionHouse implements Auctions {
         return ObjectService.of(Auctions.class, AuctionHouse::new)
                 .withJournal(JournalRules.since(0)
                         .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
                         .readableBy(client -> client.value() == 3));
     }
 

@@ -48,16 +48,18 @@ public final class BackupSet {
     /**
      * Reads and verifies each file.
      *
-     * @param trusted a configuration of the cluster, unless {@code trust} proves every configuration that it accepts
+     * @param given a configuration of the cluster, unless {@code trust} proves every configuration that it accepts
      * @throws InvalidBackupException if a file is refused, or none has a state of the newest epoch
      */
     public static BackupSet read(
-            List<Path> paths, Trust trust, Optional<ClusterConfig> trusted, Consumer<String> progress)
+            List<Path> paths, Trust trust, Optional<ClusterConfig> given, Consumer<String> progress)
             throws IOException {
         List<VerifiedFile> files = VerifiedFile.readAll(paths, trust, progress);
         VerifiedFile newest = files.stream()
                 .max(Comparator.comparing(VerifiedFile::config, BY_EPOCH).thenComparing(VerifiedFile::isConfigProven))
                 .orElseThrow(() -> new ConfigException("name at least one backup"));
+        Optional<ClusterConfig> trusted =
+                trust.configOf(newest.config().epoch()).or(() -> given);
         ClusterConfig config =
                 trusted.map(own -> withRecoveriesOf(own, newest.config())).orElse(newest.config());
         if (!newest.isConfigProven()) {

@@ -1,16 +1,19 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
+import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +30,11 @@ public interface Trust {
      */
     boolean provesConfig(BackupHead head) throws InvalidBackupException;
 
+    /** The trusted configuration with an epoch's number, if the reader has kept it. */
+    default Optional<ClusterConfig> configOf(Epoch epoch) {
+        return Optional.empty();
+    }
+
     /** The directory of a replica's USIG. Only {@code hmac} needs one, to verify the batches after the checkpoint. */
     default Path usig() {
         return Path.of("usig-N");
@@ -38,6 +46,11 @@ public interface Trust {
             @Override
             public boolean provesConfig(BackupHead head) throws InvalidBackupException {
                 return Trust.this.provesConfig(head);
+            }
+
+            @Override
+            public Optional<ClusterConfig> configOf(Epoch epoch) {
+                return Trust.this.configOf(epoch);
             }
 
             @Override
@@ -85,6 +98,40 @@ public interface Trust {
                 head -> "Use cluster.yaml of " + head.config().epoch()
                         + ", or its fingerprint if your records confirm it: " + head.fingerprint()
                         + (isOlder(head, trusted) ? ". Both also accept forgeries by retired keys" : ""));
+    }
+
+    /** Trust in the configurations of the reader's own directory. */
+    static Trust in(ClusterFolder folder) throws IOException {
+        return in(folder.config(), EpochFile.allConfigurations(folder));
+    }
+
+    /** Trust in the configuration of the backup's epoch if it is among {@code kept}, and otherwise in {@code current}. */
+    static Trust in(ClusterConfig current, List<ClusterConfig> kept) {
+        return new Trust() {
+            @Override
+            public boolean provesConfig(BackupHead head) throws InvalidBackupException {
+                Optional<ClusterConfig> own = configOf(head.config().epoch()).flatMap(config -> asBegun(config, head));
+                return in(own.orElse(current)).provesConfig(head);
+            }
+
+            @Override
+            public Optional<ClusterConfig> configOf(Epoch epoch) {
+                return kept.reversed().stream()
+                        .filter(config -> config.epoch().number() == epoch.number())
+                        .findFirst();
+            }
+        };
+    }
+
+    /** A kept configuration may not say where its epoch began. Then a head may say so, if the epoch's replicas have signed its state. */
+    private static Optional<ClusterConfig> asBegun(ClusterConfig kept, BackupHead head) {
+        Epoch claimed = head.config().epoch();
+        if (kept.epoch().hasBegun() || claimed.renewals() > 0) {
+            return Optional.of(kept);
+        }
+        return head.certificate().equals(StableCertificate.ofBegin(claimed))
+                ? Optional.empty()
+                : Optional.of(kept.toBuilder().epoch(claimed).build());
     }
 
     private static boolean isOlder(BackupHead head, ClusterConfig trusted) {

@@ -46,12 +46,16 @@ public final class ServiceScope {
         }
     }
 
+    /** The rules of the host that is calling. Other code, such as a client's, gets the newest. */
+    public static CallRules rules() {
+        return rulesOr(CallRules.newest());
+    }
+
     /** False in a unit test. */
     static boolean isHosted() {
         return CURRENT.isBound();
     }
 
-    /** The rules of the host that is calling. */
     static CallRules rulesOr(CallRules withoutHost) {
         return isHosted() ? CURRENT.get().rules : withoutHost;
     }

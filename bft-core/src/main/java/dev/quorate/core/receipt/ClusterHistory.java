@@ -45,8 +45,8 @@ import java.util.function.Consumer;
  * key rotations. Immutable.
  *
  * <p>Every check refuses evidence from after its epoch's end, and evidence that a known decision has withdrawn. Evidence is
- * <em>doubtful</em> if its signatures would not suffice both in the trusted configuration and in the newest known epoch, if an
- * unknown recovery may have undone it, or if it is a receipt from after the newest known epoch. Checks refuse doubtful evidence too,
+ * <em>doubtful</em> if its signatures would not suffice both in the trusted configuration and in the newest known epoch, or if an
+ * unknown recovery may have undone it. Checks refuse doubtful evidence too,
  * unless you use {@link #reportingTo}. They are conclusive only if the trusted configuration is current.
  *
  * <pre>{@code
@@ -85,14 +85,9 @@ public final class ClusterHistory {
      * @throws ConfigException if a configuration or a decision is damaged
      */
     public static ClusterHistory of(ClusterFolder trusted) throws IOException {
-        ClusterConfig current = trusted.config();
-        KnownEpochs all = KnownEpochs.of(current);
-        for (Path file : EpochFile.configurationsIn(trusted)) {
-            ClusterConfig earlier = ClusterConfig.load(file);
-            if (earlier.clusterId().equals(current.clusterId())) {
-                all.add(earlier);
-            }
-        }
+        List<ClusterConfig> configs = EpochFile.allConfigurations(trusted);
+        KnownEpochs all = KnownEpochs.of(configs.getLast());
+        configs.forEach(all::add);
         if (Files.exists(trusted.historyDirectory())) {
             all.addEndsIn(trusted.historyDirectory());
         }
@@ -102,7 +97,7 @@ public final class ClusterHistory {
     /**
      * Verifies the handovers in a copy of a {@linkplain ClusterFolder#historyDirectory history}, and adds their epochs and
      * its decisions. Trust only extends forwards, so handovers before your first epoch are ignored. The result rejects
-     * receipts from a later epoch that it lacks: otherwise a forger with retired keys could simply withhold the rotation.
+     * receipts from an epoch that it skips.
      *
      * @throws InvalidProofException if a handover is damaged or forged; the message names its file
      * @throws ConfigException if a decision is damaged
@@ -219,17 +214,18 @@ public final class ClusterHistory {
     /** Returns what the reader of a backup believes. For internal use only: call {@code Backup.verify}. */
     public Trust backupTrust() {
         return head -> {
-            boolean isProven = Trust.in(known.trusted()).provesConfig(head);
+            boolean isProven = Trust.in(known.trusted(), known.configs()).provesConfig(head);
             judge(head, head.checkpoint());
             return isProven;
         };
     }
 
-    /** Doubts the proven batches after a verified backup's checkpoint if a recovery may have undone them. For internal use only. */
+    /** Doubts the proven batches after a verified backup's checkpoint if they may be forged or undone. For internal use only. */
     public void judgeTail(Backup backup) throws InvalidBackupException {
         try {
             if (backup.isConfigProven() && backup.position().isAfter(backup.checkpoint())) {
                 report(known.doubts(Kind.BACKUP, backup.config().epoch().number(), backup.position(), List.of()));
+                report(known.doubtsOfTail(backup.config()));
             }
         } catch (InvalidProofException e) {
             throw new InvalidBackupException(e.getMessage());
@@ -242,6 +238,7 @@ public final class ClusterHistory {
                 Evidence.OF_BACKUP.signers(known.trusted(), head.handovers(), head.config(), head.certificate());
         try {
             judgeState(Kind.BACKUP, head.config().epoch().number(), position, keys);
+            report(position.isAfter(head.checkpoint()) ? known.doubtsOfTail(head.config()) : List.of());
         } catch (InvalidProofException e) {
             throw new InvalidBackupException(e.getMessage());
         }
@@ -253,6 +250,7 @@ public final class ClusterHistory {
         if (refusesOtherEpochs
                 && !hasEpoch(epoch)
                 && epoch > epochs.firstKey()
+                && epoch < epochs.lastKey()
                 && receipt.clusterId().equals(known.trusted().clusterId())) {
             throw new InvalidProofException(
                     RejectionReason.WRONG_EPOCH,

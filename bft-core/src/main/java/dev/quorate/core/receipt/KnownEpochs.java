@@ -27,10 +27,12 @@ import java.util.stream.Stream;
  * What a checker knows of a cluster's past, and the rule for old signatures that follows from it: see docs/build/old-evidence.md. A
  * {@link ClusterHistory} fills a fresh copy, and never changes it afterwards.
  *
+ * @param configs all that the checker trusts
  * @param begins by epoch, a position that no earlier epoch has exceeded
  */
 record KnownEpochs(
         ClusterConfig trusted,
+        List<ClusterConfig> configs,
         NavigableMap<Long, Signers> signers,
         NavigableMap<Long, Long> begins,
         List<Withdrawal> withdrawals) {
@@ -63,17 +65,20 @@ record KnownEpochs(
     }
 
     static KnownEpochs of(ClusterConfig trusted) {
-        KnownEpochs known = new KnownEpochs(trusted, new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+        KnownEpochs known =
+                new KnownEpochs(trusted, new ArrayList<>(), new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
         known.add(trusted);
         return known;
     }
 
     KnownEpochs copy() {
-        return new KnownEpochs(trusted, new TreeMap<>(signers), new TreeMap<>(begins), new ArrayList<>(withdrawals));
+        return new KnownEpochs(
+                trusted, configs, new TreeMap<>(signers), new TreeMap<>(begins), new ArrayList<>(withdrawals));
     }
 
     void add(ClusterConfig config) {
         Epoch epoch = config.epoch();
+        configs.add(config);
         signers.putIfAbsent(epoch.number(), Signers.of(config));
         if (epoch.hasBegun()) {
             begins.merge(epoch.number(), epoch.begin().value(), Math::min);
@@ -156,10 +161,20 @@ record KnownEpochs(
             doubts.add(subject
                     + " may have been undone: that epoch has ended, and your cluster.yaml does not rule out a recovery. "
                     + remedy);
-        } else if (kind.isReceipt() && epoch > signers.lastKey()) {
-            doubts.add(subject + " may be forged or undone: your cluster.yaml is older than that epoch. " + remedy);
         }
         return doubts;
+    }
+
+    /** The batches after a backup's checkpoint have other signers than its state, so any quorum of their epoch must be sound. */
+    List<String> doubtsOfTail(ClusterConfig ofBackup) {
+        List<PublicKey> keys =
+                ofBackup.replicas().stream().map(ClusterConfig.ReplicaInfo::key).toList();
+        long retired = keys.size() - signers.lastEntry().getValue().countIn(keys);
+        return ofBackup.epoch().number() < signers.lastKey()
+                        && retired + ofBackup.f() >= Signers.of(ofBackup).quorum()
+                ? List.of("the batches after the backup's checkpoint may be forged: too many keys of "
+                        + ofBackup.epoch() + " are retired. " + Kind.BACKUP.remedy)
+                : List.of();
     }
 
     /** Only the trusted configuration counts, because a retired quorum can forge a history. */

@@ -37,7 +37,11 @@ public final class Receipt {
     private final Bytes encoded;
     private final ReceiptContent content;
 
-    private Receipt(Bytes encoded, ReceiptContent content) {
+    /** Whether this process's client has verified it. */
+    private final boolean isOwn;
+
+    private Receipt(Bytes encoded, ReceiptContent content, boolean isOwn) {
+        this.isOwn = isOwn;
         this.encoded = encoded;
         this.content = content;
     }
@@ -87,7 +91,16 @@ public final class Receipt {
      */
     public static Receipt decode(Bytes given) throws InvalidProofException {
         Bytes encoded = ProofText.read(given, "quorate-receipt\0", NOUN, MAX_BYTES);
-        return new Receipt(encoded, ReceiptContent.decode(encoded));
+        return new Receipt(encoded, ReceiptContent.decode(encoded), false);
+    }
+
+    /** The receipt that a client has just verified. For internal use only. */
+    public static Receipt ofOwnCall(Bytes verified) {
+        try {
+            return new Receipt(verified, ReceiptContent.decode(verified), true);
+        } catch (InvalidProofException e) {
+            throw new IllegalStateException("a verified receipt cannot be decoded", e);
+        }
     }
 
     /** Reads a receipt from a file, as {@link #decode} does. Refuses one above {@link #MAX_BYTES}, or a twelfth of the heap. */
@@ -110,8 +123,13 @@ public final class Receipt {
      * receipt. Anybody else must use {@link #check}.
      *
      * @throws dev.quorate.core.InvocationException if the call was refused, or has failed
+     * @throws IllegalStateException if this receipt was decoded or read from a file, and so may be forged
      */
     public byte[] result() {
+        if (!isOwn) {
+            throw new IllegalStateException(
+                    "a receipt that was read or decoded may be forged: call check, and use the call that it returns");
+        }
         return content.outcome().result();
     }
 
@@ -159,7 +177,7 @@ public final class Receipt {
     public Receipt forChecker(ClusterConfig cluster) throws InvalidProofException {
         ReceiptContent needed =
                 ClusterHistory.of(cluster).reportingTo(doubt -> {}).check(content, KnownEpochs.Kind.RECEIPT);
-        return new Receipt(needed.encode(), needed);
+        return new Receipt(needed.encode(), needed, isOwn);
     }
 
     /**
@@ -171,7 +189,7 @@ public final class Receipt {
         return ClientView.then(client.readWithReceipt(read), receipt -> {
             var _ = receipt.result();
             ReceiptContent bare = receipt.content.withoutChanges();
-            return new Receipt(bare.encode(), bare);
+            return new Receipt(bare.encode(), bare, true);
         });
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * How the blocking methods of a client wait for a call.
@@ -22,10 +23,31 @@ public final class Blocking {
     /** Lets an interrupted thread finish its work, or clean up in {@code finally}, while the cluster answers. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
+    /** Whether the thread must not wait: a client's event loop could not receive the result, and a close action's calls start later. */
+    private static final ThreadLocal<Boolean> IS_IN_CALLBACK = new ThreadLocal<>();
+
     private Blocking() {}
 
-    /** Waits in a method that declares {@link InterruptedException}. An interrupt cancels the call at once. */
-    public static <T> T get(CompletableFuture<T> call) throws InterruptedException {
+    public static void setInCallback(boolean isInCallback) {
+        IS_IN_CALLBACK.set(isInCallback ? Boolean.TRUE : null);
+    }
+
+    public static boolean isInCallback() {
+        return IS_IN_CALLBACK.get() != null;
+    }
+
+    /** Every blocking method calls this before it sends anything. */
+    public static void requireMayWait() {
+        if (isInCallback()) {
+            throw new IllegalStateException("a client callback must not wait, so this call was not sent. Use an"
+                    + " asynchronous one with thenCompose, or run the callback on another thread with thenApplyAsync");
+        }
+    }
+
+    /** Makes a call and waits, in a method that declares {@link InterruptedException}. An interrupt cancels the call at once. */
+    public static <T> T get(Supplier<CompletableFuture<T>> sending) throws InterruptedException {
+        requireMayWait();
+        CompletableFuture<T> call = sending.get();
         try {
             return call.get();
         } catch (InterruptedException e) {
@@ -37,10 +59,12 @@ public final class Blocking {
     }
 
     /**
-     * Waits in a method that cannot throw {@link InterruptedException}. An interrupted thread keeps its flag and waits one more
+     * Makes a call and waits, in a method that cannot throw {@link InterruptedException}. An interrupted thread keeps its flag and waits one more
      * second. Then the call is cancelled, and fails with {@link Reason#CLOSED}.
      */
-    public static <T> T join(CompletableFuture<T> call) {
+    public static <T> T join(Supplier<CompletableFuture<T>> sending) {
+        requireMayWait();
+        CompletableFuture<T> call = sending.get();
         try {
             return call.get();
         } catch (InterruptedException e) {

@@ -28,6 +28,11 @@ public abstract class ClientView implements BftClient {
         this.client = client;
     }
 
+    /** The client behind any views. */
+    public static BftClient unwrap(BftClient outer) {
+        return outer instanceof ClientView view ? unwrap(view.client) : outer;
+    }
+
     /**
      * Like {@link CompletableFuture#thenApply}, but propagates a failure unwrapped, and cancels the call if the result
      * is cancelled.

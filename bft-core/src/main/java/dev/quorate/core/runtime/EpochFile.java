@@ -1,5 +1,6 @@
 package dev.quorate.core.runtime;
 
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.DurableWrite;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +22,8 @@ public enum EpochFile {
     CONFIGURATION("yaml"),
     /** The configuration with the votes of the previous epoch's replicas. */
     HANDOVER("handover"),
+    /** The messages with which replicas lead a member from the previous epoch to this one. */
+    FRAMES("frames"),
     /** The reconfiguration that began the epoch, with the administrators' signatures. */
     CHANGE("change"),
     /** The signed decision for a recovery. Administrators can replace it until a replica has carried it out. */
@@ -60,6 +64,18 @@ public enum EpochFile {
         return PrivateFiles.exists(directory)
                 ? List.copyOf(CONFIGURATION.list(directory).values())
                 : List.of();
+    }
+
+    /** Loads the directory's copies of its own cluster's configurations, the oldest first, and then its {@code cluster.yaml}. */
+    public static List<ClusterConfig> allConfigurations(ClusterFolder folder) throws IOException {
+        ClusterConfig current = folder.config();
+        List<ClusterConfig> all = new ArrayList<>();
+        for (Path file : configurationsIn(folder)) {
+            all.add(ClusterConfig.load(file));
+        }
+        all.removeIf(copy -> !copy.clusterId().equals(current.clusterId()));
+        all.add(current);
+        return all;
     }
 
     /** Returns the regular files of this kind in a directory, by the number of their epoch. */

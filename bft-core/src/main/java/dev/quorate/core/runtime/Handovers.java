@@ -6,6 +6,7 @@ import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Renewal;
+import dev.quorate.core.proof.HandoverFrames;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.EpochEndVote;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The handovers of recent epochs, kept for replicas and clients that are still in one of them. Immutable.
@@ -124,7 +126,31 @@ public final class Handovers {
             EpochEndVote.Ballot ballot = EpochEndVote.allIn(ended.frame());
             KeyChange change = new KeyChange((int) ended.epoch() + 1, ballot.configuration(), ballot.votes());
             files.keepHandover(change.epoch(), change.configuration(), change.toFile());
+            List<Bytes> frames = Stream.concat(
+                            before(ended.epoch()).filter(renewals::containsValue).stream(), Stream.of(ended))
+                    .map(Ended::frame)
+                    .toList();
+            files.keepFrames(change.epoch(), HandoverFrames.toFile(frames));
         }
+    }
+
+    /** Returns a copy with the handovers of the history that a store lacks, because it was lost after them. */
+    Handovers completedFrom(ReplicaFiles files, ClusterConfig current) {
+        Handovers all = this;
+        for (long epoch = Math.max(1, current.epoch().number() - KEPT + 1);
+                epoch <= current.epoch().number();
+                epoch++) {
+            List<Bytes> frames = changes.containsKey((int) epoch - 1)
+                    ? List.of()
+                    : files.frames(epoch).map(HandoverFrames::fromFile).orElse(List.of());
+            for (int i = 0; i < frames.size(); i++) {
+                boolean isOwn = Envelope.unverified(frames.get(i))
+                        .filter(envelope -> envelope.clusterId().equals(current.clusterId()))
+                        .isPresent();
+                all = isOwn ? all.with(frames.get(i), i < frames.size() - 1) : all;
+            }
+        }
+        return all;
     }
 
     /** Returns whether this holds the handover of the reconfiguration that led to the given epoch's configuration. */

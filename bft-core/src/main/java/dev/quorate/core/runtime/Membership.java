@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.wire.Verified;
@@ -25,6 +26,11 @@ public record Membership(ClusterConfig config, ReplicaId self, boolean removed, 
     public Membership after(Verified<Handover> handover) {
         return new Membership(config, self, removed, handovers.with(handover))
                 .in(Handovers.next(config, handover.message()));
+    }
+
+    /** Returns a copy that also knows the handovers in the replica's history. */
+    Membership withHistory(ReplicaFiles files) {
+        return new Membership(config, self, removed, handovers.completedFrom(files, config));
     }
 
     /** Returns this replica's membership in a later configuration. */

@@ -132,6 +132,7 @@ public final class ReplicaLifecycle implements EffectQueue.Store, AutoCloseable 
     private void recover(ClusterConfig given, ReplicaId id) throws IOException {
         // 1. Read and check. A replica that is refused here has changed nothing.
         membership = EpochCells.read(store.found().cells(), earlierUsigs.applyTo(given), id);
+        membership = membership.withHistory(setup.files());
         config().versions().requireSupportedBy(setup.service());
         Optional<KnownCounter> known = config().usig().isPresent() ? openUsig() : Optional.empty();
         enter();

@@ -166,10 +166,10 @@ class OldSignaturesTest {
     }
 
     @Test
-    void aReceiptFromAfterTheNewestKnownEpochShowsThatTheConfigurationIsOutdated() throws Exception {
-        assertThatThrownBy(() -> receipt(1, 130, 2).check(first)).hasMessageContaining("older than that epoch");
+    void aLaterEpochIsNoDoubtIfKnownKeysHaveSigned() throws Exception {
+        assertThat(receipt(1, 130, 2).check(first).epoch()).isEqualTo(1);
         history = null;
-        assertThat(script(1, first, receipt(1, 130, 2))).contains("older than its epoch");
+        assertThat(script(0, first, receipt(1, 130, 2))).doesNotContain("may be");
     }
 
     @Test

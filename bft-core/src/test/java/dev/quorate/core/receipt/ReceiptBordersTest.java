@@ -221,8 +221,9 @@ class ReceiptBordersTest {
 
         assertThat(history.replacedKeys(sound(0).check(history))).isEqualTo(Map.of(0, 1L, 1, 1L));
         assertThat(history.replacedKeys(rotated(1).check(history))).isEmpty();
+        assertThat(history.replacedKeys(rotated(2).check(history))).isEmpty();
         for (Receipt forged :
-                List.of(sound(1), rotated(0, new KeyChange(1, rotation(), quorumFor(rotation()))), rotated(2))) {
+                List.of(sound(1), sound(2), rotated(0, new KeyChange(1, rotation(), quorumFor(rotation()))))) {
             assertThatThrownBy(() -> forged.check(history)).isInstanceOf(InvalidProofException.class);
             assertThat(script(first.toYaml(), forged.toText(), "--no-strict", "--history", files.toString()))
                     .startsWith("refused");

@@ -8,10 +8,12 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.Scratch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ReadSource;
@@ -140,6 +142,27 @@ class LocalReadsTest {
         Files.delete(elsewhere.resolve("trusted-replica-" + own + ".txt"));
         try (BftClient client = away.connect(0)) {
             assertThat(new KvClient(viewByOption(client)).get(KEY).join()).contains(VALUE);
+        }
+    }
+
+    @Test
+    void anOutdatedClientNeedsNoQuorumAfterItsReplicaHasLostItsStore() throws IOException {
+        open(Protocol.PBFT, 4);
+        ClusterConfig first = cluster.config();
+        new KvClient(cluster.client(0)).put(KEY, VALUE).join();
+        cluster.change(change -> change.fastReads(true));
+        cluster.awaitCaughtUp();
+        cluster.kill(own);
+        Scratch.deleteTree(cluster.folder().storeDirectory(own));
+        cluster.start(own);
+        cluster.await(
+                "the replica has rejoined",
+                () -> Epoch.renewalsOf(cluster.replica(own).recentStatus().epoch()) > 0);
+        cluster.awaitCaughtUp();
+        IntStream.range(0, own).forEach(cluster::kill);
+
+        try (BftClient client = cluster.folder().connect(first, 0)) {
+            assertThat(new KvClient(client.readingFrom(own)).get(KEY).join()).contains(VALUE);
         }
     }
 

@@ -72,7 +72,7 @@ final class ClientBackups implements BackupChannel {
         Bytes fingerprint = config.fingerprint().toBytes();
         var _ = calls.start(result, () -> driver.orderBackup(fingerprint, result));
         SequenceNumber at =
-                new SequenceNumber(ByteBuffer.wrap(Blocking.get(result)).getLong());
+                new SequenceNumber(ByteBuffer.wrap(Blocking.get(() -> result)).getLong());
         abandon = () -> RunningBackup.abandon(this, config, at);
         return at;
     }

@@ -1,10 +1,10 @@
 package dev.quorate.transport.client;
 
+import dev.quorate.core.runtime.Blocking;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 
 /**
  * A future that a client hands out. Waiting for it in a callback throws, because the blocked event loop could neither receive the
@@ -12,15 +12,9 @@ import java.util.function.BooleanSupplier;
  * from it do the same.
  */
 sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture {
-    private final BooleanSupplier isInCallback;
-
-    ClientFuture(BooleanSupplier isInCallback) {
-        this.isInCallback = isInCallback;
-    }
-
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new ClientFuture<>(isInCallback);
+        return new ClientFuture<>();
     }
 
     @Override
@@ -44,7 +38,7 @@ sealed class ClientFuture<T> extends CompletableFuture<T> permits RefusedFuture 
     }
 
     private void requireMayWait() {
-        if (!isDone() && isInCallback.getAsBoolean()) {
+        if (!isDone() && Blocking.isInCallback()) {
             throw new IllegalStateException(
                     "a client callback must not wait for a call; the call itself continues. Use "
                             + "thenCompose, or run the callback on another thread with thenApplyAsync");

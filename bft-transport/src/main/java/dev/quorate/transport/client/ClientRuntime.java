@@ -9,7 +9,6 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
-import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
@@ -63,7 +62,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
@@ -83,7 +81,6 @@ public final class ClientRuntime implements BftClient, SigningClient {
     private final EventLoop loop;
     private final NettySession session;
     private final OpenCalls calls;
-    private final BooleanSupplier isInCallback;
     private final Watchdog.Client watched;
     private final ClientBackups backups;
     private final TrustedReplicas trusted;
@@ -108,7 +105,6 @@ public final class ClientRuntime implements BftClient, SigningClient {
         this.threads = threads;
         this.loop = threads.next();
         this.calls = new OpenCalls(loop);
-        this.isInCallback = () -> threads.inEventLoop() || calls.isInCloseAction();
         this.session = new NettySession(loop, calls, core, rejections);
         this.watched = new Watchdog.Client(loop, session, calls, config.limits().period(Limit.CLIENT_TIMEOUT));
         this.backups = new ClientBackups(core.id(), sessionId, session, calls);
@@ -192,13 +188,8 @@ public final class ClientRuntime implements BftClient, SigningClient {
 
     @Override
     public CompletableFuture<Receipt> invokeWithReceipt(byte[] operation) {
-        return ClientView.then(order(Request.Kind.RECEIPT, operation), encoded -> {
-            try {
-                return Receipt.decode(Bytes.wrap(encoded));
-            } catch (InvalidProofException e) {
-                throw new IllegalStateException("a verified receipt cannot be decoded", e);
-            }
-        });
+        return ClientView.then(
+                order(Request.Kind.RECEIPT, operation), encoded -> Receipt.ofOwnCall(Bytes.wrap(encoded)));
     }
 
     private CompletableFuture<byte[]> order(Request.Kind kind, byte[] operation) {
@@ -266,13 +257,12 @@ public final class ClientRuntime implements BftClient, SigningClient {
     private CompletableFuture<byte[]> start(
             byte[] operation, boolean isOrdered, BiConsumer<Bytes, CompletableFuture<byte[]>> invocation) {
         session.cluster().limits().requireOperationFits(operation.length);
-        Optional<Refusal> refusal = session.refusal();
-        if (refusal.isPresent() && isOrdered && !calls.hasEnded()) {
-            return refuse(refusal.get());
+        if (((isOrdered && session.isRefusing()) || !calls.hasRoomFor(operation.length)) && !calls.hasEnded()) {
+            return refuse(session.refusal());
         }
         Bytes copy = Bytes.copyOf(operation);
-        CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
-        return calls.start(result, () -> invocation.accept(copy, result));
+        CompletableFuture<byte[]> result = new ClientFuture<>();
+        return calls.start(result, copy.length(), () -> invocation.accept(copy, result));
     }
 
     /**
@@ -281,9 +271,9 @@ public final class ClientRuntime implements BftClient, SigningClient {
      */
     private CompletableFuture<byte[]> refuse(Refusal refusal) {
         if (REFUSALS.get().incrementAndGet() % REFUSALS_IN_A_ROW != 0) {
-            return new RefusedFuture<>(isInCallback, refusal);
+            return new RefusedFuture<>(refusal);
         }
-        CompletableFuture<byte[]> result = new ClientFuture<>(isInCallback);
+        CompletableFuture<byte[]> result = new ClientFuture<>();
         return calls.start(result, () -> {
             var _ = loop.schedule(() -> result.completeExceptionally(refusal.direct()), 1, TimeUnit.MILLISECONDS);
         });
@@ -307,7 +297,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
 
     private CompletableFuture<MapChanges> startWatch(KeyRange range, Optional<SequenceNumber> after, Duration wait) {
         Objects.requireNonNull(range, "range");
-        CompletableFuture<MapChanges> result = new ClientFuture<>(isInCallback);
+        CompletableFuture<MapChanges> result = new ClientFuture<>();
         return calls.start(result, () -> session.watch(range, after, wait, result));
     }
 
@@ -327,9 +317,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
 
     private Backup backUp(BackupTarget target, Map<String, Bytes> serviceFiles, BackupListener listener)
             throws IOException, InterruptedException {
-        if (threads.inEventLoop()) {
-            throw new IllegalStateException("a backup blocks, so do not take it in a client callback");
-        }
+        Blocking.requireMayWait();
         return backups.take(target, serviceFiles, listener);
     }
 
@@ -337,7 +325,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
     public Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new LinkedHashMap<>();
         for (ReplicaInfo replica : session.cluster().replicas()) {
-            CompletableFuture<ReplicaStatus> answer = new ClientFuture<>(isInCallback);
+            CompletableFuture<ReplicaStatus> answer = new ClientFuture<>();
             answers.put(replica.id(), calls.start(answer, () -> session.inspect(replica.id(), answer)));
         }
         return answers;
@@ -366,7 +354,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
             throw new IllegalArgumentException("a reconfiguration is sent as an operation, and this one has " + length
                     + " bytes: more than maxOperationBytes, " + most);
         }
-        CompletableFuture<ClusterConfig> inForce = new ClientFuture<>(isInCallback);
+        CompletableFuture<ClusterConfig> inForce = new ClientFuture<>();
         return calls.start(inForce, () -> session.change(change, inForce));
     }
 
@@ -396,7 +384,7 @@ public final class ClientRuntime implements BftClient, SigningClient {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             closeOnce();
-        } else if (!isInCallback.getAsBoolean()) {
+        } else if (!threads.inEventLoop() && !calls.isInCloseAction()) {
             // The process may exit when this returns.
             Blocking.awaitUninterruptibly(disconnected, NettySession.LAST_CALLS.plus(STOP_TIMEOUT));
         }

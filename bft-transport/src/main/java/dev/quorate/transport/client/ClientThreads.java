@@ -95,8 +95,11 @@ final class ClientThreads {
         return watchdog;
     }
 
+    /** The loop for a new client. */
     EventLoop next() {
-        return loops.next();
+        EventLoop loop = loops.next();
+        loop.execute(() -> Blocking.setInCallback(true));
+        return loop;
     }
 
     /** For what would keep an event loop busy: steps of handshakes. */

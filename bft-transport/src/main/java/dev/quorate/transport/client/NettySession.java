@@ -142,9 +142,13 @@ final class NettySession {
         return cluster;
     }
 
-    /** Present while a new invocation would be refused for overload. On any thread. */
-    Optional<Refusal> refusal() {
-        return isRefusing && withdrawals.get() == 0 ? Optional.of(refusal) : Optional.empty();
+    /** Whether a new invocation would be refused for overload. On any thread. */
+    boolean isRefusing() {
+        return isRefusing && withdrawals.get() == 0;
+    }
+
+    Refusal refusal() {
+        return refusal;
     }
 
     /** Has the replicas change their configuration; {@code inForce} completes when they have. */

@@ -1,6 +1,7 @@
 package dev.quorate.transport.client;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.service.LogText;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,14 @@ final class OpenCalls implements Executor {
     /** After so many tasks, the event loop looks after its channels and its other clients. */
     private static final int TASKS_IN_A_ROW = 256;
 
+    /** How much of the heap the operations of all clients may take, since they share it. */
+    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+    /** What each client may have in any case, so that a stalled one does not stop the others. */
+    private static final long LEAST_BYTES = 1 << 20;
+
+    private static final AtomicLong ALL_BYTES = new AtomicLong();
+
     record Call(CompletableFuture<?> result, Runnable step) implements Runnable {
         @Override
         public void run() {
@@ -42,6 +52,9 @@ final class OpenCalls implements Executor {
     private final AtomicBoolean isPlanned = new AtomicBoolean();
     private final Runnable runTasks = this::runTasks;
     private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+
+    /** Of the open calls' operations. */
+    private final AtomicLong ownBytes = new AtomicLong();
 
     /** What new calls fail with; null while the client is open. */
     private final AtomicReference<InvocationException> end = new AtomicReference<>();
@@ -61,7 +74,16 @@ final class OpenCalls implements Executor {
 
     /** Has the event loop run {@code step}, which is to complete {@code result}. Returns {@code result}. */
     <T> CompletableFuture<T> start(CompletableFuture<T> result, Runnable step) {
-        CompletableFuture<Boolean> _ = result.handle((value, failure) -> open.remove(result));
+        return start(result, 0, step);
+    }
+
+    /** Starts a call that holds an operation of so many bytes until it ends. */
+    <T> CompletableFuture<T> start(CompletableFuture<T> result, int bytes, Runnable step) {
+        count(bytes);
+        CompletableFuture<Boolean> _ = result.handle((value, failure) -> {
+            count(-bytes);
+            return open.remove(result);
+        });
         open.add(result);
         if (end.get() == null) {
             execute(new Call(result, step));
@@ -71,6 +93,15 @@ final class OpenCalls implements Executor {
             result.completeExceptionally(end.get());
         }
         return result;
+    }
+
+    boolean hasRoomFor(int bytes) {
+        return ownBytes.get() < LEAST_BYTES || ALL_BYTES.get() + bytes <= MOST_BYTES;
+    }
+
+    private void count(long bytes) {
+        ownBytes.addAndGet(bytes);
+        ALL_BYTES.addAndGet(bytes);
     }
 
     /** Has the event loop run a task after the earlier calls, unless the loop has ended. */
@@ -143,6 +174,8 @@ final class OpenCalls implements Executor {
             closeActions.clear();
         }
         closer = Thread.currentThread();
+        boolean wasInCallback = Blocking.isInCallback();
+        Blocking.setInCallback(true);
         for (Runnable action : actions) {
             try {
                 action.run();
@@ -150,6 +183,7 @@ final class OpenCalls implements Executor {
                 LOG.warn("An action of beforeClose has failed", LogText.of(e));
             }
         }
+        Blocking.setInCallback(wasInCallback);
         closer = null;
         return List.copyOf(lastCalls);
     }

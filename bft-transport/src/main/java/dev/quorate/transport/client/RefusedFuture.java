@@ -3,7 +3,6 @@ package dev.quorate.transport.client;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -14,8 +13,7 @@ import java.util.function.Function;
 final class RefusedFuture<T> extends ClientFuture<T> {
     private final Refusal refusal;
 
-    RefusedFuture(BooleanSupplier isInCallback, Refusal refusal) {
-        super(isInCallback);
+    RefusedFuture(Refusal refusal) {
         this.refusal = refusal;
         completeExceptionally(refusal.direct());
     }

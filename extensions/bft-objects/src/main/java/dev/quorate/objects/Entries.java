@@ -11,6 +11,7 @@ import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.codec.Codecs;
+import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.evolution.KnownAs;
@@ -97,7 +98,7 @@ public final class Entries<K, V> {
      * @throws dev.quorate.core.InvocationException if the watch is refused, or the cluster does not answer
      */
     public Watch<K, V> watch(BftClient client, Span<K> span) throws InterruptedException {
-        return Blocking.get(watchAsync(client, span));
+        return Blocking.get(() -> watchAsync(client, span));
     }
 
     /** Starts {@linkplain #watch(BftClient, Span) watching keys} without blocking. */
@@ -112,7 +113,7 @@ public final class Entries<K, V> {
 
     /** Starts watching the keys with a prefix: see {@link #watch(BftClient, Span)}. */
     public Watch<K, V> watch(BftClient client, Prefix<K> prefix) throws InterruptedException {
-        return Blocking.get(watchAsync(client, prefix));
+        return Blocking.get(() -> watchAsync(client, prefix));
     }
 
     /** Starts watching the keys with a prefix, without blocking. */
@@ -156,8 +157,9 @@ public final class Entries<K, V> {
                 .thenCompose(reply -> values.fetch(client, reply.values())
                         .thenApply(declarations -> new Page<>(
                                 reply.entries().stream()
-                                        .map(entry ->
-                                                Map.entry(layout.decodeKey(entry.key()), values.decode(entry.value())))
+                                        .map(entry -> Map.entry(
+                                                layout.decodeKey(entry.key()),
+                                                Losses.through(client, () -> values.decode(entry.value()))))
                                         .toList(),
                                 reply.next())));
     }

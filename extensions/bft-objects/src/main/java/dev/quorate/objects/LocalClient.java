@@ -185,7 +185,10 @@ public final class LocalClient implements BftClient {
                 throw new IllegalStateException("the service cannot remove a timer: correct its TimerSource", e);
             }
             try {
-                timers.fire(timer);
+                host.inScope(() -> {
+                    timers.fire(timer);
+                    return null;
+                });
             } catch (Exception e) {
                 LoggerFactory.getLogger(LocalClient.class)
                         .warn(

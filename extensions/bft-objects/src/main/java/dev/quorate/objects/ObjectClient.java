@@ -9,6 +9,7 @@ import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Fates;
 import dev.quorate.objects.call.RecordedCall;
 import dev.quorate.objects.call.Signature;
+import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.NotRolledBack;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.journal.JournalEntry;
@@ -37,7 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@link InvocationException.Reason#CLOSED}.
  *
  * <p>A method that returns a {@link CompletableFuture} returns immediately, and the future completes in the same ways. A blocking
- * call on the thread that completes such a future throws an {@link IllegalStateException}.
+ * call on the thread that completes such a future throws an {@link IllegalStateException}, and is not sent.
  */
 public final class ObjectClient {
     /** Calls with keys need a proxy each, so the methods are matched once for each view and interface. */
@@ -188,13 +189,20 @@ public final class ObjectClient {
             if (signature == null) {
                 return ofObject(proxy, method, arguments);
             }
-            byte[] call = signature.call(arguments);
-            CompletableFuture<byte[]> answer = Fates.amend(
+            return method.getReturnType() == CompletableFuture.class
+                    ? later(signature, send(signature, arguments))
+                    : decode(signature, Blocking.join(() -> send(signature, arguments)));
+        }
+
+        private CompletableFuture<byte[]> send(Signature signature, Object[] arguments) {
+            byte[] call = Losses.through(client, () -> signature.call(arguments));
+            return Fates.amend(
                     signature.isReadOnly() ? client.read(call) : client.invoke(call),
                     failure -> fateOf(failure, signature));
-            return method.getReturnType() == CompletableFuture.class
-                    ? later(signature, answer)
-                    : signature.answer(Blocking.join(answer));
+        }
+
+        private Object decode(Signature signature, byte[] answer) throws Exception {
+            return Losses.through(client, () -> signature.answer(answer));
         }
 
         /** Below level 5, a declared exception that is too large is lost in the same way as a result. */
@@ -211,7 +219,7 @@ public final class ObjectClient {
         }
 
         /** Cancelling the result cancels the call. */
-        private static CompletableFuture<Object> later(Signature signature, CompletableFuture<byte[]> answer) {
+        private CompletableFuture<Object> later(Signature signature, CompletableFuture<byte[]> answer) {
             CompletableFuture<Object> result = answer.thenCompose(bytes -> decoded(signature, bytes));
             var _ = result.whenComplete((value, failure) -> {
                 if (result.isCancelled()) {
@@ -221,9 +229,9 @@ public final class ObjectClient {
             return result;
         }
 
-        private static CompletableFuture<Object> decoded(Signature signature, byte[] bytes) {
+        private CompletableFuture<Object> decoded(Signature signature, byte[] bytes) {
             try {
-                return CompletableFuture.completedFuture(signature.answer(bytes));
+                return CompletableFuture.completedFuture(decode(signature, bytes));
             } catch (Exception e) {
                 return CompletableFuture.failedFuture(e);
             }

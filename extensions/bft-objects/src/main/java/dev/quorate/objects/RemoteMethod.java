@@ -4,6 +4,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.objects.call.Signature;
+import dev.quorate.objects.codec.Losses;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -32,6 +33,11 @@ public final class RemoteMethod {
      */
     public static List<RemoteMethod> of(Class<?> type) {
         return Signature.of(type).stream().map(RemoteMethod::new).toList();
+    }
+
+    /** Runs code that encodes or decodes for a client, which then sends no record of which it has dropped a component. */
+    public static <T, X extends Throwable> T through(BftClient client, ScopedValue.CallableOp<T, X> code) throws X {
+        return Losses.through(client, code);
     }
 
     public Method method() {

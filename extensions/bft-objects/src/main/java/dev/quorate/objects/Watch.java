@@ -6,6 +6,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.runtime.Blocking;
+import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.table.Values;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class Watch<K, V> {
      * @throws InvocationException if the watch is refused, or the client is closed
      */
     public Changes<K, V> next(Duration wait) throws InterruptedException {
-        return accept(Blocking.get(ask(wait)));
+        return accept(Blocking.get(() -> ask(wait)));
     }
 
     /**
@@ -87,7 +88,8 @@ public final class Watch<K, V> {
     private Changes<K, V> accept(MapChanges told) {
         List<Change<K, V>> changes = told.changes().stream()
                 .map(change -> new Change<>(
-                        values.layout().decodeKey(change.key()), change.value().map(values::decode)))
+                        values.layout().decodeKey(change.key()),
+                        change.value().map(value -> Losses.through(client, () -> values.decode(value)))))
                 .toList();
         position = told.position();
         return new Changes<>(changes, told.hasGap());

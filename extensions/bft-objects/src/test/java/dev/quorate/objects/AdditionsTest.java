@@ -194,12 +194,12 @@ class AdditionsTest {
 
     private static ObjectService oldCode() {
         return ObjectService.of(Old.Shop.class, OldShop::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30));
     }
 
     private static ObjectService newCode() {
         return ObjectService.of(New.Shop.class, NewShop::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)))
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30))
                 .serviceVersions(0, 2);
     }
 
@@ -304,6 +304,7 @@ class AdditionsTest {
                 ObjectService.of(New.Shop.class, NewShop::new)
                         .withJournal(JournalRules.since(0)
                                 .keptFor(Duration.ofDays(30))
+                                .bytesPerClient(1L << 30)
                                 .readableBy(any -> true)));
         LocalClient auditor = LocalClient.of(audited);
         Old.Shop shop = ObjectClient.of(Old.Shop.class, auditor);

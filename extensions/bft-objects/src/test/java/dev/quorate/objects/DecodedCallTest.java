@@ -42,6 +42,7 @@ class DecodedCallTest {
             ObjectService.of(Bank.class, Vault::new)
                     .withJournal(JournalRules.since(0)
                             .keptFor(java.time.Duration.ofDays(30))
+                            .bytesPerClient(1L << 30)
                             .readableBy(any -> true)),
             new CallRules(5, Limits.defaults().with(Limit.KEYED_CALL_MIB, 1)));
     private final CallKey key = new CallKey("k");

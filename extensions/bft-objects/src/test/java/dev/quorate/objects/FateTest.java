@@ -112,7 +112,8 @@ class FateTest {
         Till till = till(LocalClient.of(service()));
         assertThat(failureOf(() -> till.ring(-1)).fate()).isEqualTo(NO_EFFECT);
         assertThat(till.rung()).isZero();
-        assertThat(failureOf(() -> Blocking.join(failing(Reason.SERVICE_FAILED).invoke(new byte[0])))
+        assertThat(failureOf(() -> Blocking.join(
+                                () -> failing(Reason.SERVICE_FAILED).invoke(new byte[0])))
                         .fate())
                 .isEqualTo(UNKNOWN);
     }

@@ -50,8 +50,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalTest {
-    private static final JournalRules RULES =
-            JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(client -> client.value() == 0);
+    private static final JournalRules RULES = JournalRules.since(0)
+            .keptFor(Duration.ofDays(1))
+            .bytesPerClient(1L << 30)
+            .readableBy(client -> client.value() == 0);
 
     @Dropped("paid")
     record Note(String text) {
@@ -312,7 +314,8 @@ class JournalTest {
     @Test
     void theFirstRulesMustSetTheRetention() {
         assertThatThrownBy(() -> service(JournalRules.since(0))).hasMessageContaining("add keptFor");
-        ObjectService later = service(JournalRules.since(2).keptFor(Duration.ofDays(1)));
+        ObjectService later =
+                service(JournalRules.since(2).keptFor(Duration.ofDays(1)).bytesPerClient(1L << 30));
         assertThatThrownBy(() -> later.withJournal(JournalRules.since(1))).hasMessageContaining("add keptFor");
     }
 
@@ -410,7 +413,8 @@ class JournalTest {
     void movingTheRulesToALaterVersionDoesNotSwitchTheJournalOff() {
         ObjectService old = service(RULES);
         runs(LocalClient.of(old), file("a"));
-        ObjectService moved = service(JournalRules.since(1).keptFor(Duration.ofDays(30)));
+        ObjectService moved =
+                service(JournalRules.since(1).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30));
         assertThatThrownBy(() -> TwoReplicas.restore(moved, TwoReplicas.state(old)))
                 .hasMessageContaining("call withJournal");
     }
@@ -516,15 +520,16 @@ class JournalTest {
 
     @Test
     void nobodyReadsByDefault() {
-        assertThatThrownBy(() ->
-                        entries(LocalClient.of(service(JournalRules.since(0).keptFor(Duration.ofDays(30))))))
+        assertThatThrownBy(() -> entries(LocalClient.of(service(
+                        JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30)))))
                 .hasMessageContaining("client 0 may not read the journal");
     }
 
     @Test
     void newCodeActsLikeTheOldUntilItsVersion() {
         ObjectService old = ObjectService.of(Desk.class, Clerk::new);
-        ObjectService next = service(JournalRules.since(1).keptFor(Duration.ofDays(30)));
+        ObjectService next =
+                service(JournalRules.since(1).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30));
         for (ObjectService each : List.of(old, next)) {
             LocalClient before = LocalClient.of(new AtVersion(0, each));
             runs(before, file("a"));

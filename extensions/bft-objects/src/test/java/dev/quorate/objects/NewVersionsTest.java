@@ -154,10 +154,11 @@ class NewVersionsTest {
     void earlierClientsKeepWorking() {
         Orders orders = ObjectClient.of(Orders.class, LocalClient.of(second));
 
-        assertThat(orders.get(orders.place(ORDER))).contains(ORDER);
         assertThatThrownBy(() -> orders.place(new Order("ann", -1, Kind.CASH)))
                 .isInstanceOf(InvocationException.class)
                 .hasMessageContaining("threw DeniedException");
+        assertThat(orders.get(orders.place(ORDER))).contains(ORDER);
+        assertThatThrownBy(() -> orders.place(ORDER)).hasMessageContaining("without its component note");
     }
 
     @Test

@@ -73,7 +73,7 @@ class ObjectFormatsTest {
     @Test
     void theChainKeepsItsBytes() {
         ObjectService service = ObjectService.of(A.class, Alarms::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)));
+                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).bytesPerClient(1L << 30));
         callAndFire(service, 6);
 
         assertThat(service.state().get(Bytes.fromHex("0502")).orElseThrow().toHex())
@@ -86,7 +86,10 @@ class ObjectFormatsTest {
     @Test
     void timersAndTheJournalOfLevelFiveKeepTheirBytes() {
         ObjectService service = ObjectService.of(A.class, Alarms::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(any -> true));
         LocalClient client = callAndFire(service, 5);
 
         List<String> entries = new ArrayList<>();

@@ -97,7 +97,10 @@ class RecordedCallTest {
 
     private static ObjectService service() {
         return ObjectService.of(Old.Bank.class, Vault::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(any -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(1))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(any -> true));
     }
 
     private static New.Payment today(String payee, long cents) {

@@ -120,7 +120,10 @@ class StoredTimersTest {
     @Test
     void aFailedTimerKeepsItsDeadlineAndOnlyItsFirstFailureAndItsSuccessAreInTheJournal() {
         LocalClient own = LocalClient.of(ObjectService.of(Alarms.class, Bell::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(9)).readableBy(any -> true)));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(9))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(any -> true)));
         Alarms bell = ObjectClient.of(Alarms.class, own);
         bell.set("tomorrow", START.plusSeconds(1));
         for (int hour = 0; hour < 23; hour++) {

@@ -118,7 +118,7 @@ class UnreachableMarksTest {
     }
 
     static Stream<Arguments> marks() {
-        JournalRules later = JournalRules.since(2).keptFor(Duration.ofDays(1));
+        JournalRules later = JournalRules.since(2).keptFor(Duration.ofDays(1)).bytesPerClient(1L << 30);
         return Stream.of(
                 mark("Log.entries", () -> ObjectService.of(Log.class, NewCollection::new)),
                 mark("Log.timers", () -> ObjectService.of(Log.class, NewTimers::new)),
@@ -153,7 +153,7 @@ class UnreachableMarksTest {
         ObjectService service = ObjectService.of(Log.class, Plain::new);
         assertThat(service.newestServiceVersion()).isZero();
 
-        service.withJournal(JournalRules.since(2).keptFor(Duration.ofDays(1)));
+        service.withJournal(JournalRules.since(2).keptFor(Duration.ofDays(1)).bytesPerClient(1L << 30));
 
         assertThatThrownBy(() -> LocalClient.of(service)).isInstanceOf(UnfitException.class);
     }

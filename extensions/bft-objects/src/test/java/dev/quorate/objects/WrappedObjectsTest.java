@@ -113,7 +113,10 @@ class WrappedObjectsTest {
 
     private static ObjectService payroll() {
         return ObjectService.of(Salaries.class, Payroll::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(1))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 
     private static <C extends BftClient> C filled(C client) {

@@ -12,6 +12,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Limit;
+import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.ExecutedCall;
@@ -455,7 +456,7 @@ class ClusterSamplesTest {
     }
 
     /** Returns the output of an operator's command, which must end with that exit code. */
-    static String runWith(Supplier<ObjectService> service, int exitCode, Object... args) {
+    static String runWith(Supplier<? extends ReplicatedService> service, int exitCode, Object... args) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         int ended = OneLineErrors.in(

@@ -38,8 +38,10 @@ public interface Depot {
 
     static ObjectService service() {
         return ObjectService.of(Depot.class, Shelves::new)
-                .withJournal(
-                        JournalRules.since(0).keptFor(Duration.ofDays(1)).readableBy(client -> client.value() == 0));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(1))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> client.value() == 0));
     }
 
     final class Shelves implements Depot {

@@ -38,6 +38,7 @@ class PrivateFilesOfAClusterTest {
         backup = temporary.resolve("backup");
         Notebook.run(0, "init", dir, "--replicas", 1, "--base-port", Ports.next());
         Files.writeString(dir.resolve("shop.properties"), SETTING);
+        Files.writeString(list, "shop.properties\n");
         start().close();
         Files.writeString(dir.resolve("application.properties"), "password=SECRET");
     }
@@ -47,7 +48,7 @@ class PrivateFilesOfAClusterTest {
     }
 
     @Test
-    void onlyTheSettingsOfTheFirstStartAreBackedUpAndRestoredUnchanged() throws IOException {
+    void onlyListedSettingsAreBackedUpAndRestoredUnchanged() throws IOException {
         start().close();
         Path restored = temporary.resolve("new");
 

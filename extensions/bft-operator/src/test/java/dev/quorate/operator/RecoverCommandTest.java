@@ -97,8 +97,9 @@ class RecoverCommandTest {
             assertThatThrownBy(bad.getKey()::get).hasMessageContaining("The administrators have refused this call");
             assertThat(call(cluster, "f")).isEqualTo("a b c d e f");
             assertThat(cluster.config().recoveries().checkpoints()).containsOnlyKeys(0L);
-            assertThat(Notebook.run(4, "verify-backup", backup, "--cluster", folder()))
-                    .doesNotContain("warning");
+            assertThat(Notebook.run(2, "verify-backup", backup, "--cluster", folder()))
+                    .as("its tail has the refused call")
+                    .contains("may have been undone");
             cluster.awaitCaughtUp();
             cluster.killAll();
             assertThat(Notebook.run(2, "recover", folder(), backup, folder().resolve("epoch-0-admin-0.decision")))

@@ -24,7 +24,10 @@ public interface Reminders {
     static ObjectService service() {
         return ObjectService.of(Reminders.class, Stored::new)
                 .serviceVersions(1, 1)
-                .withJournal(JournalRules.since(0).keptFor(CENTURY).readableBy(client -> client.value() == 0));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(CENTURY)
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> client.value() == 0));
     }
 
     final class Stored implements Reminders {

@@ -28,6 +28,7 @@ class SettingsOfARestoreTest {
         backup = temporary.resolve("backup");
         Notebook.run(0, "init", dir, "--replicas", 1, "--base-port", Ports.next());
         Files.writeString(dir.resolve("shop.properties"), "price=1");
+        Files.writeString(dir.resolve("settings.list"), "shop.properties\n");
         new ClusterFolder(dir).start(0, new Notebook(0)).close();
     }
 

@@ -107,7 +107,7 @@ class GatewayGuideTest {
             Files.copy(Path.of("src/test/resources/gateway/client.ts"), dir.resolve("client.ts"));
             Files.writeString(dir.resolve("package.json"), "{\"type\": \"module\"}");
             run(
-                    "npm install --ignore-scripts --no-audit --no-fund openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3");
+                    "npm install --ignore-scripts --no-audit --no-fund openapi-typescript@7.13.0 openapi-fetch@0.17.0 typescript@5.9.3 eventsource@5.1.9");
             String seatsUrl = "http://127.0.0.1:" + port;
             String echoUrl = "http://127.0.0.1:" + echo.address().getPort();
             generate("seats", seatsUrl, token);
@@ -123,6 +123,7 @@ class GatewayGuideTest {
                             "true",
                             "cy",
                             "cy",
+                            "21A",
                             "unchanged",
                             "9007199254740991",
                             "400");

@@ -82,7 +82,9 @@ class MonthOfQuotasTest {
 
     private static TestCluster open(int keyedCallMib, int journalMib) {
         return TestCluster.of(() -> ObjectService.of(Lottery.class, Drum::new)
-                        .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30))))
+                        .withJournal(JournalRules.since(0)
+                                .keptFor(Duration.ofDays(30))
+                                .bytesPerClient(1L << 30)))
                 .replicas(1)
                 .clients(CLIENTS)
                 .limit(Limit.KEYED_CALL_MIB, keyedCallMib)

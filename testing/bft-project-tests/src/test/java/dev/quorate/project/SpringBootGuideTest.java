@@ -69,7 +69,9 @@ class SpringBootGuideTest {
             start(number);
         }
         await("/readiness", "200 .*degraded.*");
-        assertThat(request("POST", "visits/home")).isEqualTo("200 1");
+        assertThat(request("POST", "visits/home")).startsWith("400");
+        assertThat(request("POST", "visits/home", "visit-1")).isEqualTo("200 1");
+        assertThat(request("POST", "visits/home", "visit-1")).isEqualTo("200 1");
         assertThat(request("GET", "actuator/prometheus")).contains("quorate_request_ordering");
 
         running.get(0).destroy();
@@ -80,7 +82,7 @@ class SpringBootGuideTest {
 
         start(0);
         await("/readiness", "200 .*");
-        assertThat(request("POST", "visits/home")).isEqualTo("200 2");
+        assertThat(request("POST", "visits/home", "visit-2")).isEqualTo("200 2");
 
         Programs.run(visits("quorate", "clients", "revoke", "data", "0", "--client", "1", "--timeout", "120"));
         await("", "503 .*closed.*");
@@ -121,11 +123,12 @@ class SpringBootGuideTest {
     }
 
     /** Returns the status and the body of the first instance's answer. */
-    private String request(String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + "/" + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    private String request(String method, String path, String... keys) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + ports.get(0) + "/" + path))
+                .method(method, HttpRequest.BodyPublishers.noBody());
+        List.of(keys).forEach(key -> request.header("Idempotency-Key", key));
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
     }
 }

@@ -90,7 +90,10 @@ public final class Shop implements Application {
 
     private ObjectService withoutLedger() {
         return Toolbox.service(ToolboxRules.forNewCluster().openToAll())
-                .withJournal(JournalRules.since(0).keptFor(keptFor).readableBy(client -> client.value() < MOST_KEYS));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(keptFor)
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> client.value() < MOST_KEYS));
     }
 
     @Override

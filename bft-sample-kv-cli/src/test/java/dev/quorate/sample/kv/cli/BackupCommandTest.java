@@ -141,7 +141,15 @@ class BackupCommandTest {
         ends(0, "backup", dir, after, "--client", "2");
 
         ends(0, "verify-backup", after, "--cluster", earlier);
-        assertThat(ends(4, "verify-backup", before, "--cluster", dir).out()).contains("Not proven: the configuration.");
+        ends(0, "verify-backup", before, "--cluster", dir);
+        assertThat(ends(
+                                4,
+                                "verify-backup",
+                                before,
+                                "--cluster",
+                                folder.files().configFile().toString())
+                        .out())
+                .contains("Not proven: the configuration.");
 
         Path empty = temp.resolve("empty.backup");
         try (OutputStream out = Files.newOutputStream(empty)) {

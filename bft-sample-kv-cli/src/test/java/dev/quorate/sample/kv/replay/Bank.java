@@ -35,7 +35,10 @@ public interface Bank {
     static ObjectService service(boolean isCorrected) {
         return ObjectService.of(Bank.class, agreed -> new Books(agreed, isCorrected))
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 
     /** Runs a replica until its input ends: {@code Bank DIR NUMBER}. */

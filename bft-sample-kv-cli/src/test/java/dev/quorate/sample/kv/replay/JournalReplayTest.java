@@ -122,7 +122,10 @@ class JournalReplayTest {
 
     private static ObjectService reporter(long lastTotal) {
         return ObjectService.of(Report.class, () -> new Reporter(lastTotal))
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 
     @Test

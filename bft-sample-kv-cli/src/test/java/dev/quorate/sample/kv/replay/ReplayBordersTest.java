@@ -146,7 +146,10 @@ class ReplayBordersTest {
     private static ReplicatedService service() {
         return new ForwardingService(ObjectService.of(Diary.class, Pages::new)
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true))
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true))
                 .predicting(Long.class, System::nanoTime, any -> true)) {};
     }
 

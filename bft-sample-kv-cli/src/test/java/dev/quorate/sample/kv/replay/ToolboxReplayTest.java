@@ -35,7 +35,10 @@ class ToolboxReplayTest {
     private static ObjectService service() {
         return Toolbox.service(ToolboxRules.forNewCluster().openToAll().reserve("own/", new ClientId(0)))
                 .and(Bank.class, agreed -> new Bank.Books(agreed, false))
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 
     @Test

@@ -10,6 +10,8 @@ import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mapping;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.gateway.json.Mistake;
+import dev.quorate.objects.RemoteMethod;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
@@ -116,7 +118,7 @@ final class CallRoute {
         }
         byte[] body = request.body().takeAll();
         Object values = arguments.reader().apply(body.length == 0 ? Json.object() : Json.read(body));
-        byte[] operation = call.encoder().apply((Object[]) values);
+        byte[] operation = encode((Object[]) values);
         BftClient keyed = key.filter(any -> !call.isReadOnly())
                 .map(once -> once.on(client))
                 .orElse(client);
@@ -137,6 +139,14 @@ final class CallRoute {
                 (answer, failure) -> failure == null
                         ? CompletableFuture.completedFuture(reply(request, () -> decode(answer), isRepeatable))
                         : CompletableFuture.failedFuture(explain(failure)));
+    }
+
+    private byte[] encode(Object[] values) {
+        try {
+            return RemoteMethod.through(client, () -> call.encoder().apply(values));
+        } catch (UnfitException e) {
+            throw new Problem(ProblemKind.REFUSED, e.getMessage());
+        }
     }
 
     /** Adds to the remedy for a full journal that the retry needs a new key. Beside a receipt, a refusal has to stay as signed. */
@@ -207,7 +217,7 @@ final class CallRoute {
     /** Throws a {@link Problem} if the method has not returned, or its result cannot be read. */
     Json.Content decode(byte[] answer) {
         try {
-            Object value = call.decoder().decode(answer);
+            Object value = RemoteMethod.through(client, () -> call.decoder().decode(answer));
             return out -> result.write(value, out);
         } catch (InvocationException | Problem e) {
             throw Problem.of(e);

@@ -74,7 +74,7 @@ final class OpenApi {
                 .substring(0, 12);
         ObjectNode document = Json.object().put("openapi", "3.1.0");
         document.putObject("info").put("title", title).put("version", version);
-        document.putArray("servers").addObject().put("url", "/");
+        document.putArray("servers").addObject().put("url", ".");
         document.putArray("security").addObject().putArray("token");
         document.set("paths", paths);
         ObjectNode components = document.putObject("components");

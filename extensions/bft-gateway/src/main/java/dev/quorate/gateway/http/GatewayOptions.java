@@ -213,7 +213,8 @@ public final class GatewayOptions {
         for (int checksInReload = 0; failure.isEmpty(); failure = server.check()) {
             TimeUnit.SECONDS.sleep(1);
             if (reloading.isDone()) {
-                Blocking.join(reloading);
+                CompletableFuture<?> begun = reloading;
+                Blocking.join(() -> begun);
                 checksInReload = 0;
                 reloading = CompletableFuture.runAsync(
                         () -> {

@@ -7,6 +7,7 @@ import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.TextFiles;
 import dev.quorate.gateway.api.Problem;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.inspect.ProblemKind;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -30,6 +31,13 @@ public final class Guard {
     private static final int TOKEN_BYTES = 32;
     private static final int MAX_FILE_BYTES = 64 << 10;
     private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,512}(\\s+read-only)?");
+    private static final int LEAST_DISTINCT_CHARACTERS = 8;
+    private static final String WORD = "(?:[A-Z]?[a-z]++|[A-Z]++|[0-9]{1,4}+)";
+
+    /** What chance gives in fewer than one of a billion tokens: a long run of one character or of signs, or separate words. */
+    private static final Pattern NO_CHANCE =
+            Pattern.compile("(.)\\1{9}|[\\W_]{8}|^[\\W_]*+" + WORD + "(?:[\\W_]++" + WORD + ")++[\\W_]*+$");
+
     private static final Pattern HOST = Pattern.compile("(\\[.*]|[^:]+)(:[0-9]+)?");
     private static final String SCHEME = "Bearer ";
 
@@ -81,7 +89,6 @@ public final class Guard {
             wasInvalid = false;
         } catch (IOException | ConfigException e) {
             if (wasInvalid) {
-
                 List<String> left = List.of();
                 try {
                     left = linesOf(file);
@@ -98,7 +105,7 @@ public final class Guard {
     private static List<String> linesOf(Path file) throws IOException {
         return TextFiles.readPasted(file, MAX_FILE_BYTES)
                 .lines()
-                .map(String::strip)
+                .map(line -> line.replaceFirst("(^|\\s)#.*", "").strip())
                 .filter(line -> !line.isEmpty())
                 .toList();
     }
@@ -106,15 +113,24 @@ public final class Guard {
     /** The lines of a file of tokens. */
     static List<String> read(Path file) throws IOException {
         if (KeyFiles.isExposed(file)) {
-            throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + file);
+            throw new ConfigException(file + " is readable by other users. Run: chmod 600 " + Text.quote(file));
         }
         List<String> lines = linesOf(file);
-        if (lines.isEmpty() || !lines.stream().allMatch(TOKEN.asMatchPredicate())) {
+        if (lines.isEmpty() || !lines.stream().allMatch(Guard::mayBeRandom)) {
             throw new ConfigException(
                     file
-                            + " needs a token of 32 to 512 letters and digits in each line, which 'read-only' may follow. Delete it to get a new one at the next start");
+                            + " needs a random token of 32 to 512 letters and digits in each line, which 'read-only' may follow."
+                            + " Begin a comment with #. Make a token with 'openssl rand -hex 32', or delete the file to get one at the next start");
         }
         return lines;
+    }
+
+    /** Refuses rulers, labels and placeholders, which anybody could guess. */
+    private static boolean mayBeRandom(String line) {
+        String token = line.split("\\s", 2)[0];
+        return TOKEN.matcher(line).matches()
+                && token.chars().distinct().count() >= LEAST_DISTINCT_CHARACTERS
+                && !NO_CHANCE.matcher(token).find();
     }
 
     /** Throws a {@link Problem} if the request may come from a foreign web page. */

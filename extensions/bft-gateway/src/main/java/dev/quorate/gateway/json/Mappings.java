@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -110,7 +112,8 @@ public final class Mappings {
             return Composites.array(of(type.getContentType()), () -> collection(raw));
         } else if (type.isMapLikeType()) {
             // Sorted, so that a retried call is the same call even if its caller lists the keys in another order.
-            Supplier<Map<Object, Object>> empty = raw == LinkedHashMap.class ? LinkedHashMap::new : TreeMap::new;
+            Supplier<Map<Object, Object>> empty =
+                    raw == LinkedHashMap.class || raw == SequencedMap.class ? LinkedHashMap::new : TreeMap::new;
             return type.getKeyType().hasRawClass(String.class)
                     ? Composites.dictionary(of(type.getContentType()), empty)
                     : Composites.entries(of(type.getKeyType()), of(type.getContentType()), empty);
@@ -121,7 +124,7 @@ public final class Mappings {
 
     private static Collection<Object> collection(Class<?> type) {
         if (Set.class.isAssignableFrom(type)) {
-            return type == LinkedHashSet.class ? new LinkedHashSet<>() : new TreeSet<>();
+            return type == LinkedHashSet.class || type == SequencedSet.class ? new LinkedHashSet<>() : new TreeSet<>();
         }
         return Deque.class.isAssignableFrom(type) ? new ArrayDeque<>() : new ArrayList<>();
     }

@@ -289,7 +289,7 @@ class RoutesTest {
     @Test
     void theDescriptionSuitsCommonGenerators() {
         JsonNode document = Json.read(Routes.describe(OPTIONAL_KEYS));
-        assertThat(document.at("/servers/0/url").asText()).isEqualTo("/");
+        assertThat(document.at("/servers/0/url").asText()).isEqualTo(".");
         assertThat(document.at("/paths/~1Bank~1repeat_String/post/responses/200/content/application~1json/schema"))
                 .hasToString("{}");
         assertThat(new Mappings().of(double.class).schema().findValuesAsText("format"))

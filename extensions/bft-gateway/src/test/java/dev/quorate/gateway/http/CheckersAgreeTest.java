@@ -563,6 +563,9 @@ class CheckersAgreeTest {
     private static ObjectService service() {
         return ObjectService.of(Shop.class, Till::new)
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(any -> true));
     }
 }

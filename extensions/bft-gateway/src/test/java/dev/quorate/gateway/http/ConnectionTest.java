@@ -417,8 +417,8 @@ class ConnectionTest {
     void tokenFilesKeepTheirFormat(@TempDir Path dir) throws IOException {
         Path file = dir.resolve("tokens");
         Guard.createIfMissing(file);
-        String writer = "5f".repeat(32);
-        String reader = "a0".repeat(32);
+        String writer = "5f1c9e07b4a2d8633e70c1fa92b85d4e6a0937c2f1b8e45d07a6c39e2b7f8d14";
+        String reader = "a07e3b91c5d2f6480b9d17e4c3a85f62d90b4e7a1c38f5d26e94b07a3c1f58e2";
         guard.reload(Files.writeString(file, writer + "\n"));
         assertThat(send(connect(), BALANCE.replace("secret", writer))).contains(" 200 ");
 

@@ -109,7 +109,7 @@ class ServerTest {
         assertThat(token(file)).hasSize(64).isEqualTo(token(file)).isNotEqualTo(token(dir.resolve("other")));
 
         Files.writeString(file, "short\n");
-        assertThatThrownBy(() -> token(file)).hasMessageContaining("Delete it");
+        assertThatThrownBy(() -> token(file)).hasMessageContaining("delete the file");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         assertThatThrownBy(() -> token(file)).hasMessageContaining("chmod 600");
     }

@@ -11,12 +11,12 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.MethodShape;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
-import dev.quorate.objects.codec.UnknownCaseException;
 import dev.quorate.objects.codec.Version;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -244,6 +244,7 @@ public final class Signature {
 
     /** The call that a client sends. */
     public byte[] call(Object[] arguments) {
+        Losses.requireNoneIn(parameters);
         Signature form = this;
         while (form.earlier != null && fitsInto(form.earlier, arguments)) {
             form = form.earlier;
@@ -329,18 +330,20 @@ public final class Signature {
         Codec.Source in = new Codec.Source(CodedInputStream.newInstance(bytes), false);
         boolean isThrown = in.in().readBool();
         String shape = in.in().readString();
+        Exception thrown;
         try {
-            if (isThrown) {
-                throw declared(shape).read(in, known);
+            if (!isThrown) {
+                return result.isEmpty() ? null : resultDecoder(shape).read(in);
             }
-            return result.isEmpty() ? null : resultDecoder(shape).read(in);
-        } catch (UnknownCaseException e) {
+            thrown = declared(shape).read(in, known);
+        } catch (IllegalArgumentException e) {
             String reason = " that this client cannot represent: " + e.getMessage() + ". Upgrade the client";
             throw isThrown
                     ? InvocationException.refused(
                             (name + " threw an exception" + reason).getBytes(StandardCharsets.UTF_8))
                     : new UnfitException(name + " has run, and returned a value" + reason);
         }
+        throw thrown;
     }
 
     /** Shapes omit constants, so the newest form that fits is the one that knows most. */

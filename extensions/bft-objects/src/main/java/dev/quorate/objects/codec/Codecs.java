@@ -24,6 +24,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -33,10 +36,14 @@ import java.util.function.Supplier;
 
 /** Makes the {@link Codec} of a declared type, or says why there is none. */
 public final class Codecs {
-    private static final Set<Class<?>> LISTS = Set.of(List.class, Collection.class, ArrayList.class);
+    private static final Set<Class<?>> LISTS =
+            Set.of(List.class, Collection.class, SequencedCollection.class, ArrayList.class);
     private static final Set<Class<?>> DEQUES = Set.of(Deque.class, ArrayDeque.class);
     private static final Set<Class<?>> SORTED_SETS = Set.of(SortedSet.class, NavigableSet.class, TreeSet.class);
     private static final Set<Class<?>> SORTED_MAPS = Set.of(SortedMap.class, NavigableMap.class, TreeMap.class);
+
+    /** No program below level 9 has these types. They have the shapes of a list and of the linked classes. */
+    static final Set<Class<?>> SEQUENCED = Set.of(SequencedCollection.class, SequencedSet.class, SequencedMap.class);
 
     /** What the type variables of the records around stand for. */
     private final Map<TypeVariable<?>, Type> variables = new HashMap<>();
@@ -260,43 +267,52 @@ public final class Codecs {
     private Codec<?> collection(Class<?> type, Type[] arguments) {
         Codec<Object> element = LISTS.contains(type) || DEQUES.contains(type) ? codec(arguments[0]) : key(arguments[0]);
         if (LISTS.contains(type)) {
-            return collection(
-                    "List", element, type == Collection.class ? TreeSet::new : ArrayList::new, ArrayList::new);
+            boolean maySort = type.isAssignableFrom(TreeSet.class);
+            return collection("List", type, element, maySort ? TreeSet::new : ArrayList::new, ArrayList::new);
         } else if (DEQUES.contains(type)) {
-            return collection("Deque", element, ArrayDeque::new, ArrayDeque::new);
+            return collection("Deque", type, element, ArrayDeque::new, ArrayDeque::new);
         } else if (SORTED_SETS.contains(type)) {
-            return collection("SortedSet", element, TreeSet::new, TreeSet::new);
+            return collection("SortedSet", type, element, TreeSet::new, TreeSet::new);
         } else if (type == Set.class) {
-            return collection("Set", element, TreeSet::new, LinkedHashSet::new);
+            return collection("Set", type, element, TreeSet::new, LinkedHashSet::new);
+        } else if (type == SequencedSet.class) {
+            return collection("LinkedHashSet", type, element, TreeSet::new, LinkedHashSet::new);
         } else if (type == LinkedHashSet.class) {
-            return collection("LinkedHashSet", element, LinkedHashSet::new, LinkedHashSet::new);
+            return collection("LinkedHashSet", type, element, LinkedHashSet::new, LinkedHashSet::new);
         }
         throw new UnfitException(type.getSimpleName() + " " + Hints.instead(type));
     }
 
     private static Codec<Collection<Object>> collection(
             String name,
+            Class<?> type,
             Codec<Object> element,
             Supplier<Collection<Object>> sorted,
             Supplier<Collection<Object>> listed) {
-        return new ContainerCodec<>(name, new OfCollection<>(), element, sorted, listed);
+        return new ContainerCodec<>(name, type, new OfCollection<>(), element, sorted, listed);
     }
 
     private Codec<?> map(Class<?> type, Type[] arguments) {
         if (SORTED_MAPS.contains(type)) {
-            return map("SortedMap", arguments, TreeMap::new, TreeMap::new);
+            return map("SortedMap", type, arguments, TreeMap::new, TreeMap::new);
         } else if (type == Map.class) {
-            return map("Map", arguments, TreeMap::new, LinkedHashMap::new);
+            return map("Map", type, arguments, TreeMap::new, LinkedHashMap::new);
+        } else if (type == SequencedMap.class) {
+            return map("LinkedHashMap", type, arguments, TreeMap::new, LinkedHashMap::new);
         } else if (type == LinkedHashMap.class) {
-            return map("LinkedHashMap", arguments, LinkedHashMap::new, LinkedHashMap::new);
+            return map("LinkedHashMap", type, arguments, LinkedHashMap::new, LinkedHashMap::new);
         }
         throw new UnfitException(type.getSimpleName() + " " + Hints.instead(type));
     }
 
     private Codec<Map<Object, Object>> map(
-            String name, Type[] arguments, Supplier<Map<Object, Object>> sorted, Supplier<Map<Object, Object>> listed) {
+            String name,
+            Class<?> type,
+            Type[] arguments,
+            Supplier<Map<Object, Object>> sorted,
+            Supplier<Map<Object, Object>> listed) {
         Codec<Map.Entry<Object, Object>> entry = new EntryCodec<>(key(arguments[0]), codec(arguments[1]));
-        return new ContainerCodec<>(name, new OfMap<>(), entry, sorted, listed);
+        return new ContainerCodec<>(name, type, new OfMap<>(), entry, sorted, listed);
     }
 
     /**

@@ -6,14 +6,20 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * What maps and collections have in common: a map is a collection of its entries.
@@ -33,6 +39,8 @@ public interface Container<C, E> {
         /** In an order that may differ from machine to machine. */
         NONE;
 
+        private static final Set<Class<?>> HASH_TABLES = Set.of(HashMap.class, ConcurrentHashMap.class);
+
         /** The order of this collection or map, which may be a view of another one. */
         public static Order of(Object container) {
             Order order = ofClass(container);
@@ -45,6 +53,48 @@ public interface Container<C, E> {
                     || keys.getClass().getName().startsWith("java.util.EnumMap$")
                     || isValuesOfRange(keys);
             return isOrdered ? ARRIVAL : NONE;
+        }
+
+        /**
+         * Like {@link #of}, but knows every sequenced collection, and guesses nothing.
+         *
+         * @throws UnfitException if a linked or a natural copy might behave differently
+         */
+        public static Order exactly(Object container) {
+            Order order = of(container);
+            if (order == NATURAL || container instanceof List) {
+                return order;
+            } else if (Trees.lostComparator(container).isPresent()) {
+                throw new UnfitException(
+                        "a set or map inside a value is sorted by a comparator, which would be lost:"
+                                + " copy it into a List, a LinkedHashSet or a LinkedHashMap, or let its keys implement Comparable");
+            } else if (order != NONE) {
+                return order;
+            } else if (container instanceof SequencedCollection
+                    || container instanceof SequencedMap
+                    || container instanceof CopyOnWriteArraySet
+                    || container.getClass().getPackageName().equals("kotlin.collections.builders")) {
+                return ARRIVAL;
+            } else if (Trees.keys(container).size() > 1 && !isHashed(Trees.keys(container))) {
+                throw new UnfitException(
+                        "a collection or map inside a value does not say whether it has an order:"
+                                + " copy it into a List, a LinkedHashSet or a LinkedHashMap, or into a HashSet or a HashMap if it has none");
+            }
+            return NONE;
+        }
+
+        /** A view of a hash table has its spliterator. A view of {@code Set.of} or {@code Map.of} shows only that it has no nulls. */
+        @SuppressWarnings("ReturnValueIgnored")
+        private static boolean isHashed(Collection<?> keys) {
+            if (HASH_TABLES.contains(keys.spliterator().getClass().getNestHost())) {
+                return true;
+            }
+            try {
+                keys.contains(null);
+                return false;
+            } catch (NullPointerException e) {
+                return true;
+            }
         }
 
         /**

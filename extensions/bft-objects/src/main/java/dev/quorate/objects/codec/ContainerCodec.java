@@ -1,6 +1,8 @@
 package dev.quorate.objects.codec;
 
 import com.google.protobuf.CodedOutputStream;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.objects.codec.Container.Order;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -17,13 +19,14 @@ import java.util.random.RandomGenerator;
  * A collection or a map inside of a value: how many elements, and each of them.
  *
  * <p>It is read as one that iterates in the same order. Where the order has no meaning, as in a {@code HashMap} that is
- * declared as a {@code Map}, the elements are written in the order of their bytes. A comparator is not written: the elements keep their
- * order if the declared type is not a sorted one.
+ * declared as a {@code Map}, the elements are written in the order of their bytes. A comparator cannot be written, so it is
+ * {@linkplain Order#exactly refused}. Below level 9, it is dropped if the declared type is not a sorted one.
  */
 final class ContainerCodec<C, E> implements Codec<C> {
     private static final int MAX_SAMPLE = 3;
 
     private final String name;
+    private final boolean isSequenced;
     private final Container<C, E> container;
     private final Codec<E> element;
     private final Supplier<? extends C> sorted;
@@ -35,11 +38,13 @@ final class ContainerCodec<C, E> implements Codec<C> {
      */
     ContainerCodec(
             String name,
+            Class<?> declared,
             Container<C, E> container,
             Codec<E> element,
             Supplier<? extends C> sorted,
             Supplier<? extends C> listed) {
         this.name = name;
+        this.isSequenced = Codecs.SEQUENCED.contains(declared);
         this.container = container;
         this.element = element;
         this.sorted = sorted;
@@ -48,7 +53,7 @@ final class ContainerCodec<C, E> implements Codec<C> {
 
     @Override
     public void write(C value, CodedOutputStream out) throws IOException {
-        Order order = Order.of(value);
+        Order order = isSequenced || isExact() ? Order.exactly(value) : Order.of(value);
         if (order == Order.COMPARATOR && Order.ofClass(listed.get()) == Order.NATURAL) {
             throw new IllegalStateException(
                     "a " + value.getClass().getSimpleName() + " inside of a value is sorted by a"
@@ -69,6 +74,11 @@ final class ContainerCodec<C, E> implements Codec<C> {
                 element.write(each, out);
             }
         }
+    }
+
+    /** Whether values have to come back exactly, as they do for all clients. */
+    static boolean isExact() {
+        return ServiceScope.rules().has(Versions.Feature.EXACT_VALUES);
     }
 
     String name() {

@@ -249,11 +249,23 @@ public final class Evolution {
         }
         try {
             return index < 0
-                    ? skipping(written, Evolution::skipElements)
+                    ? dropping(name, written, codec)
                     : resolve(written, codec.components().get(index));
         } catch (UnfitException e) {
             throw new UnfitException(record + "." + name + ": " + e.getMessage());
         }
+    }
+
+    private static Decoder<?> dropping(String name, Shape written, RecordCodec<?> codec) {
+        Decoder<?> skip = skipping(written, Evolution::skipElements);
+        return Names.isDropped(codec.type(), name)
+                ? skip
+                : in -> {
+                    if (skip.read(in) != null) {
+                        Losses.onDropped(codec.name(true), name);
+                    }
+                    return null;
+                };
     }
 
     private UnfitException lacking(String what, String advice) {
@@ -272,7 +284,10 @@ public final class Evolution {
         }
     }
 
-    /** Reads past a value of any shape. Each value takes at least a byte, so the time is bounded by the input. */
+    /**
+     * Reads past a value of any shape, and returns null if it was null or an empty {@code Optional}. Each value takes at least a byte, so
+     * the time is bounded by the input.
+     */
     static Decoder<?> skipping(Shape written, Containers containers) {
         Codec<?> scalar = written.kind() == Kind.SIMPLE ? Scalars.named(written.name()) : null;
         if (scalar != null && !written.name().startsWith(Scalars.SIZED)) {
@@ -286,7 +301,7 @@ public final class Evolution {
             for (Decoder<?> part : parts) {
                 part.read(in);
             }
-            return null;
+            return written;
         };
         return in -> {
             if (!in.in().readBool()) {
@@ -295,12 +310,13 @@ public final class Evolution {
                 return in.in().readString();
             } else if (written.kind() == Kind.SEALED) {
                 return parts.get(in.in().readUInt32()).read(in);
-            }
-            if (written.kind() != Kind.GENERIC || written.name().equals(OptionalCodec.NAME)) {
+            } else if (written.kind() != Kind.GENERIC) {
                 return allParts.read(in);
+            } else if (written.name().equals(OptionalCodec.NAME)) {
+                return parts.size() == 1 ? parts.getFirst().read(in) : allParts.read(in);
             }
             containers.skip(written, allParts, in);
-            return null;
+            return written;
         };
     }
 

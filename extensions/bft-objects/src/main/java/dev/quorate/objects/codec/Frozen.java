@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.SequencedCollection;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -16,11 +19,14 @@ record Frozen(Codec<Object> codec) implements Wrapper<Object> {
     /** The declared types that have an unmodifiable form. */
     static final Set<Class<?>> TYPES = Set.of(
             Collection.class,
+            SequencedCollection.class,
             List.class,
             Set.class,
+            SequencedSet.class,
             SortedSet.class,
             NavigableSet.class,
             Map.class,
+            SequencedMap.class,
             SortedMap.class,
             NavigableMap.class);
 
@@ -33,8 +39,10 @@ record Frozen(Codec<Object> codec) implements Wrapper<Object> {
         return switch (container) {
             case null -> null;
             case NavigableMap<?, ?> map -> Collections.unmodifiableNavigableMap(map);
+            case SequencedMap<?, ?> map -> Collections.unmodifiableSequencedMap(map);
             case Map<?, ?> map -> Collections.unmodifiableMap(map);
             case NavigableSet<?> set -> Collections.unmodifiableNavigableSet(set);
+            case SequencedSet<?> set -> Collections.unmodifiableSequencedSet(set);
             case Set<?> set -> Collections.unmodifiableSet(set);
             default -> Collections.unmodifiableList((List<?>) container);
         };

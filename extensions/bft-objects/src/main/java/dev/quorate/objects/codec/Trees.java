@@ -6,9 +6,11 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -33,6 +35,23 @@ public final class Trees {
         }
         return container instanceof SortedSet<?> set
                 && (set.comparator() != null || (!set.isEmpty() && set.first() instanceof Record));
+    }
+
+    /**
+     * The comparator of a container, or of the one that it shows, unless a linked copy finds the same keys. That holds for the natural
+     * order and its reverse.
+     */
+    static Optional<Comparator<?>> lostComparator(Object container) {
+        Comparator<?> own;
+        if (container instanceof SortedMap || container instanceof SortedSet) {
+            own = comparator(container);
+        } else {
+            Spliterator<?> keys = keys(container).spliterator();
+            own = keys.hasCharacteristics(Spliterator.SORTED) ? keys.getComparator() : null;
+        }
+        return own == null || own.equals(Comparator.naturalOrder()) || own.equals(Comparator.reverseOrder())
+                ? Optional.empty()
+                : Optional.of(own);
     }
 
     /** The keys of a map, or the elements of a collection. */

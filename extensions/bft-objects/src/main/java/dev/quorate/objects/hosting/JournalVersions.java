@@ -33,6 +33,10 @@ public final class JournalVersions {
             throw new UnfitException("the journal's first rules must say how long entries are kept: add keptFor(...) to"
                     + " them, and pass them to withJournal before any later rules. A journal that has run without"
                     + " keptFor needs keptFor(Duration.ofDays(30))");
+        } else if (!more.setsBytesPerClient() && written.floorKey(more.since()) == null) {
+            throw new UnfitException("the journal's first rules must say how much each client may keep: add"
+                    + " bytesPerClient(...) to them, as docs/operate/quotas.md calculates it. A journal that has run"
+                    + " without it needs bytesPerClient(1L << 30)");
         }
         if (written.putIfAbsent(more.since(), more) != null) {
             throw new UnfitException(

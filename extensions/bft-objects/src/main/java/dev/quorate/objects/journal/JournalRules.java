@@ -40,8 +40,8 @@ public final class JournalRules {
     }
 
     /**
-     * Creates rules that apply from a service version on. A journal's first rules must set {@link #keptFor(Duration)}. The
-     * defaults are 1 GiB per client, and no readers. See also {@link #after}.
+     * Creates rules that apply from a service version on. A journal's first rules must set {@link #keptFor(Duration)} and
+     * {@link #bytesPerClient(long)}. By default, there are no readers. See also {@link #after}.
      */
     public static JournalRules since(int serviceVersion) {
         return new JournalRules(serviceVersion, Optional.empty(), OptionalLong.empty(), client -> false);
@@ -87,6 +87,16 @@ public final class JournalRules {
         return new JournalRules(since, keptFor, OptionalLong.of(bytes), readers);
     }
 
+    /**
+     * Returns whether these rules set the quota themselves.
+     *
+     * @since 3.0
+     */
+    public boolean setsBytesPerClient() {
+        return bytesPerClient.isPresent();
+    }
+
+    /** Returns the quota. Later rules that do not set it keep the {@linkplain #after earlier one}, and at least 1 GiB. */
     public long bytesPerClient() {
         return bytesPerClient.orElse(1 << 30);
     }

@@ -7,6 +7,7 @@ import dev.quorate.objects.codec.Trees;
 import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
@@ -55,6 +56,16 @@ final class RoundTrip {
             }
         });
         return live;
+    }
+
+    /** An initial state is made before the level is known, so it must not have a view that only level 9 keeps in order. */
+    static void requireSameAtAllLevels(Collection<?> values) {
+        values.forEach(value -> MutableParts.forEach(value, part -> {
+            if (!(part instanceof byte[]) && Order.of(part) == Order.NONE && Order.exactly(part) != Order.NONE) {
+                throw new UnfitException(
+                        "a field's initial value has a view or a builder: copy it into a LinkedHashSet or a LinkedHashMap");
+            }
+        }));
     }
 
     /** Reads bytes that this replica has written. */

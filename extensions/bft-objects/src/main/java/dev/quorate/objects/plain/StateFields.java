@@ -197,6 +197,7 @@ public final class StateFields {
 
     /** Begins to track a new object. Throws an {@link UnfitException} if its initial state could not be restored. */
     public PlainState initial(Object object) {
+        in(Version.NEWEST).forEach(field -> RoundTrip.requireSameAtAllLevels(field.elements(object)));
         return PlainState.of(this::in, Version.NEWEST, object, Map.of());
     }
 

@@ -249,6 +249,7 @@ public final class Layout<K, V> {
             Bytes stored = Bytes.wrap(join(version.toArray(), bytes));
             if (Arrays.equals(values.encode(decodeValue(stored, values)), bytes)
                     && encodeKey(decodeKey(key)).equals(key)) {
+                PageRead.requireFit(key, stored);
                 return stored;
             }
         } catch (UnfitException e) {

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
+import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
@@ -14,6 +15,8 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.StateMap;
+import dev.quorate.core.Versions;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.receipt.ExecutedCall;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
@@ -22,6 +25,7 @@ import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.call.Call;
 import dev.quorate.objects.call.Methods;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -160,6 +164,16 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
             page.add(entry);
         }
         return new Reply(page, false);
+    }
+
+    /** From level 9, refuses an entry that would not fit into a page by itself, and so could be neither read nor proved. */
+    static void requireFit(Bytes key, Bytes value) {
+        CallRules rules = ServiceScope.rules();
+        int bytes = 1 + key.length() + value.length() + FRAMING_BYTES;
+        if (bytes > rules.maxResultBytes() && rules.has(Versions.Feature.EXACT_VALUES)) {
+            throw new UnfitException("an entry takes " + bytes + " bytes in a page, but a result may have "
+                    + rules.maxResultBytes() + ": split the value, or raise maxResultBytes");
+        }
     }
 
     private static int share(Limits limits, Limit limit, int wanted) {

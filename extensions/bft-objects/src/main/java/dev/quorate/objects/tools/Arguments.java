@@ -13,6 +13,9 @@ import java.util.List;
 final class Arguments {
     static final int MAX_NAME_BYTES = 512;
     static final int MAX_KEY_BYTES = 1024;
+    /** What the {@linkplain #shorten short form} of any key keeps of it. */
+    private static final int MAX_BOUND_BYTES = MAX_KEY_BYTES - 68;
+
     static final int MAX_TYPE_BYTES = 32 << 10;
     static final int MAX_VALUE_BYTES = 7_000_000;
     static final int MAX_GRANTS = 1000;
@@ -41,6 +44,14 @@ final class Arguments {
     static void requireLocally(Object argument, String what) {
         if (argument == null) {
             throw new IllegalArgumentException(what + " must not be null");
+        }
+    }
+
+    /** Short forms do not sort like their keys beyond what they keep, so a range with a longer bound could miss them. */
+    static void requireBound(String bound) {
+        if (bytes(bound) > MAX_BOUND_BYTES) {
+            throw new IllegalArgumentException(
+                    "a bound of a range has " + bytes(bound) + " bytes: shorten it to " + MAX_BOUND_BYTES);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
+import dev.quorate.core.client.Failures;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Fates;
 import dev.quorate.objects.ObjectClient;
@@ -139,12 +140,46 @@ final class Caller {
 
     /** Sends a call, and waits for its result. */
     <T> T call(Function<Later, CompletableFuture<T>> call) {
-        return join(send(call));
+        return join(() -> send(call));
     }
 
     /** Sends a call that only reads, and waits for its result. */
     <T> T read(Function<Later, CompletableFuture<T>> call) {
-        return join(sendIdempotent(call));
+        return join(() -> sendIdempotent(call));
+    }
+
+    /**
+     * Repeats a step until it gives a result. All steps share one {@code clientTimeoutMillis}, and none begins after an interrupt.
+     *
+     * @param hasEffects whether a step without a result has changed something, which a later failure must admit
+     */
+    <T> T inSteps(boolean hasEffects, Supplier<Optional<T>> step) {
+        long deadline = waiter.deadline(limits().period(Limit.CLIENT_TIMEOUT));
+        Optional<T> result = step.get();
+        try {
+            while (result.isEmpty()) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw Failures.interrupted().withFate(InvocationException.Fate.NO_EFFECT);
+                } else if (waiter.now() >= deadline) {
+                    throw new InvocationException(
+                                    Reason.TIMEOUT,
+                                    "the method's calls took longer than clientTimeoutMillis: call it again")
+                            .withFate(InvocationException.Fate.NO_EFFECT);
+                }
+                result = step.get();
+            }
+            return result.get();
+        } catch (InvocationException e) {
+            throw hasEffects ? Fates.amend(e, Fates.afterUnknown(e)) : e;
+        }
+    }
+
+    private Limits limits() {
+        try {
+            return client.cluster().limits();
+        } catch (UnsupportedOperationException e) {
+            return Limits.defaults();
+        }
     }
 
     private List<Mover> movers() {
@@ -173,8 +208,8 @@ final class Caller {
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
-    /** Waits for a result as {@link Blocking#join} does, and throws what the user is to get. */
-    static <T> T join(CompletableFuture<T> call) {
+    /** Makes a call as {@link Blocking#join} does, and throws what the user is to get. */
+    static <T> T join(Supplier<CompletableFuture<T>> call) {
         return forUser(() -> Blocking.join(call));
     }
 
@@ -208,6 +243,7 @@ final class Caller {
 
     /** Makes a call that is safe to retry, until it has an answer. Throws if one fails after {@code deadline}. */
     <T> T untilKnown(Function<Later, CompletableFuture<T>> call, long deadline) throws InterruptedException {
+        Blocking.requireMayWait();
         boolean mayHaveRun = false;
         while (true) {
             CompletableFuture<T> answer = sendIdempotent(call);

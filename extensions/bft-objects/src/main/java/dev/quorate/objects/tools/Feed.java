@@ -1,6 +1,7 @@
 package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.Watch;
@@ -118,6 +119,7 @@ final class Feed<K, V> implements AutoCloseable {
 
     /** Waits for an answer; empty if there was none until {@code deadline}. */
     Optional<Changes<K, V>> next(long deadline) throws InterruptedException {
+        Blocking.requireMayWait();
         Optional<Changes<K, V>> answer = Optional.empty();
         while (answer.isEmpty()
                 && caller.waiter().now() < deadline

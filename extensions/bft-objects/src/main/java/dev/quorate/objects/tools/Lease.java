@@ -97,7 +97,7 @@ public final class Lease implements AutoCloseable {
      *     tells whether the lease is held
      */
     public boolean renew() {
-        return !isOver() && Caller.join(sendRenewal());
+        return !isOver() && Caller.join(this::sendRenewal);
     }
 
     private CompletableFuture<Boolean> sendRenewal() {
@@ -193,7 +193,7 @@ public final class Lease implements AutoCloseable {
 
     private void awaitRelease(CompletableFuture<Boolean> release) {
         try {
-            Caller.join(release);
+            Caller.join(() -> release);
         } catch (InvocationException e) {
             if (Caller.isPassing(e) || e.getCause() instanceof InterruptedException) { // Releases reports the others.
                 caller.warn(
@@ -209,8 +209,10 @@ public final class Lease implements AutoCloseable {
 
     /** Removes an item for good; false if the replicas no longer had the lease, so that somebody else may get the item. */
     boolean done() {
-        isReleased.set(true);
-        return Caller.join(release(Fate.DONE));
+        return Caller.join(() -> {
+            isReleased.set(true);
+            return release(Fate.DONE);
+        });
     }
 
     private CompletableFuture<Boolean> release(Fate fate) {

@@ -2,6 +2,7 @@ package dev.quorate.objects.tools;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
+import dev.quorate.core.runtime.Blocking;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.tools.Refusal.Why;
@@ -59,6 +60,7 @@ final class Line {
 
     /** A lease, or empty if this client's turn did not come within {@code wait}. Without a wait, it still awaits one answer. */
     Optional<Lease> await(Duration wait) throws InterruptedException {
+        Blocking.requireMayWait();
         long deadline = waiter.deadline(wait);
         long giveUp = Waiter.nanos(wait) == 0 ? Waiter.NEVER : deadline + GRACE;
         try {

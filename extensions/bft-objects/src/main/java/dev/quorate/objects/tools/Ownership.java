@@ -51,9 +51,9 @@ public final class Ownership {
     }
 
     private void clear(boolean deletes) {
-        boolean isDone = false;
-        while (!isDone) {
-            isDone = caller.call(calls -> calls.clear(use.id(), deletes));
-        }
+        caller.inSteps(
+                true,
+                () -> Optional.of(caller.call(calls -> calls.clear(use.id(), deletes)))
+                        .filter(isDone -> isDone));
     }
 }

@@ -77,7 +77,16 @@ public final class Permits {
 
     /** Returns the current holders, in order of arrival. More than 500 take several calls. */
     public List<Holder> heldBy() {
-        return caller.read(this::allHolders).holders();
+        List<Holders> pages = new ArrayList<>();
+        return caller.inSteps(false, () -> {
+            long after = pages.isEmpty() ? 0 : pages.getLast().next();
+            pages.add(caller.read(calls -> calls.holders(use.id(), after)));
+            return pages.getLast().next() > 0
+                    ? Optional.empty()
+                    : Optional.of(pages.stream()
+                            .flatMap(page -> page.holders().stream())
+                            .toList());
+        });
     }
 
     private CompletableFuture<Holders> allHolders(ToolboxCalls.Later calls) {

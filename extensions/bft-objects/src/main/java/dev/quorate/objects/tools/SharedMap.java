@@ -47,7 +47,7 @@ public final class SharedMap<V> {
     SharedMap(Caller caller, ObjectId id, Codec<V> codec) {
         this.caller = caller;
         this.name = id.name();
-        this.type = new Typed<>(id, codec);
+        this.type = new Typed<>(caller.client(), id, codec);
     }
 
     /**
@@ -94,7 +94,7 @@ public final class SharedMap<V> {
 
     /** A client that may only write cannot have derived its value from the present one. */
     private Optional<Value> fetchIfPermitted(String key) {
-        return Caller.join(Caller.recover(
+        return Caller.join(() -> Caller.recover(
                 caller.sendIdempotent(calls -> calls.get(name, stored(key))),
                 failure -> Caller.refusal(failure, Refusal.Why.PERMISSION).isPresent()
                         ? CompletableFuture.completedFuture(Optional.empty())
@@ -103,23 +103,24 @@ public final class SharedMap<V> {
 
     private long put(String key, V value, Optional<Long> version) {
         byte[] bytes = type.encode(value);
-        return Caller.join(type.send(use -> caller.send(calls -> calls.put(use, stored(key), bytes, version))));
+        return Caller.join(() -> type.send(use -> caller.send(calls -> calls.put(use, stored(key), bytes, version))));
     }
 
     /**
      * Computes a new value from the current one, and sets it. Concurrent updates by other clients are never lost.
      *
      * @param change may be called several times
+     * @throws dev.quorate.core.InvocationException with {@code TIMEOUT} if others keep changing the key for {@code clientTimeoutMillis}
      * @throws IllegalArgumentException if the present value has a component that this client's type lacks. Nothing has changed then
      */
     public V update(String key, Function<Optional<V>, V> change) {
-        while (true) {
+        Optional<V> set = caller.inSteps(false, () -> {
             Optional<Value> old = fetch(key);
             V value = change.apply(old.map(type::decodeWhole));
-            if (put(key, value, Optional.of(old.map(Value::version).orElse(0L))) > 0) {
-                return value;
-            }
-        }
+            boolean isSet = put(key, value, Optional.of(old.map(Value::version).orElse(0L))) > 0;
+            return isSet ? Optional.of(Optional.ofNullable(value)) : Optional.empty();
+        });
+        return set.orElse(null);
     }
 
     /** Removes a value, and returns whether it was present. */
@@ -143,14 +144,15 @@ public final class SharedMap<V> {
 
     private List<String> keys(Optional<String> after, int limit) {
         List<String> all = new ArrayList<>();
-        for (boolean hasMore = true; hasMore && all.size() < limit; ) {
-            Optional<String> last = all.isEmpty() ? after : Optional.of(all.getLast());
-            int left = limit - all.size();
-            Keys page = caller.read(calls -> calls.keys(name, last, left));
-            all.addAll(page.keys());
-            hasMore = page.hasMore();
-        }
-        return List.copyOf(all);
+        return limit <= 0
+                ? List.of()
+                : caller.inSteps(false, () -> {
+                    Optional<String> last = all.isEmpty() ? after : Optional.of(all.getLast());
+                    int left = limit - all.size();
+                    Keys page = caller.read(calls -> calls.keys(name, last, left));
+                    all.addAll(page.keys());
+                    return page.hasMore() && all.size() < limit ? Optional.empty() : Optional.of(List.copyOf(all));
+                });
     }
 
     /**
@@ -200,6 +202,8 @@ public final class SharedMap<V> {
     /**
      * Starts watching keys, such as {@code Span.startingWith("shop/")}. The watch reports every change made after this method
      * returns, or else a gap, so start it before reading the current entries. Needs {@link Permission#READ}.
+     *
+     * @throws IllegalArgumentException if a bound of a range has more than 956 bytes
      */
     public MapWatch<V> watch(Span<String> keys) throws InterruptedException {
         return new MapWatch<>(ENTRIES.watch(caller.client(), span(keys)), this::watched);
@@ -212,6 +216,10 @@ public final class SharedMap<V> {
 
     private Span<EntryKey> span(Span<String> keys) {
         Arguments.requireLocally(name, "the name");
+        if (!keys.from().equals(keys.to())) {
+            keys.from().ifPresent(Arguments::requireBound);
+            keys.to().ifPresent(Arguments::requireBound);
+        }
         Span<EntryKey> all = EntryKey.from(name, "");
         return new Span<>(
                 keys.from().map(key -> new EntryKey(name, stored(key))).or(all::from),

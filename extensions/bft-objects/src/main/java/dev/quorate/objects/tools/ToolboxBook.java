@@ -1,5 +1,8 @@
 package dev.quorate.objects.tools;
 
+import dev.quorate.core.Versions;
+import dev.quorate.core.backup.Seeding;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.objects.Agreed;
 import dev.quorate.objects.Span;
 import dev.quorate.objects.tools.Access.Grant;
@@ -14,6 +17,9 @@ import java.util.UUID;
 final class ToolboxBook extends ToolboxState implements ToolboxCalls {
     private static final int SWEPT_OBJECTS = 16;
 
+    /** The microseconds of nine years. */
+    private static final long NUMBERS_PER_RESTORE = 1L << 48;
+
     private final Agreed agreed;
     private final transient Catalog catalog;
     private final transient MapTable maps = new MapTable(this);
@@ -26,6 +32,18 @@ final class ToolboxBook extends ToolboxState implements ToolboxCalls {
     @Override
     Catalog catalog() {
         return catalog;
+    }
+
+    /**
+     * Positions jump at each restore, so numbers jump with them, whatever time a primary proposes. Only the time separates two restores
+     * of one backup.
+     */
+    @Override
+    long leastNumber() {
+        long restores = agreed.position().value() / Seeding.SKIPPED_POSITIONS;
+        return restores == 0 || !ServiceScope.rules().has(Versions.Feature.RISING_TOKENS)
+                ? 0
+                : restores * NUMBERS_PER_RESTORE + 1_000 * agreed.time().toEpochMilli();
     }
 
     /** The client that calls. Refuses while the data of the earlier release has not moved. */

@@ -128,8 +128,11 @@ abstract class ToolboxState {
 
     abstract Catalog catalog();
 
+    /** Exceeds every number of a cluster from whose backup this one was restored; 0 if it was not. */
+    abstract long leastNumber();
+
     long nextNumber() {
-        long next = lastNumber.get().orElse(0L) + 1;
+        long next = Math.max(lastNumber.get().orElse(0L) + 1, leastNumber());
         lastNumber.set(next);
         return next;
     }

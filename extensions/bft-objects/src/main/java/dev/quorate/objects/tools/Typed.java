@@ -1,15 +1,18 @@
 package dev.quorate.objects.tools;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorate.core.BftClient;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.tools.Refusal.Why;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
 import dev.quorate.objects.tools.ToolboxCalls.Value;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -18,12 +21,14 @@ import java.util.function.Function;
  * client may write and take if it can read the type with which the object was created. Thread-safe.
  */
 final class Typed<T> {
+    private final BftClient client;
     private final ObjectId id;
     private final Codec<T> codec;
     /** The object's type, if it was found to be another one that this client can read. */
     private volatile String accepted = "";
 
-    Typed(ObjectId id, Codec<T> codec) {
+    Typed(BftClient client, ObjectId id, Codec<T> codec) {
+        this.client = client;
         this.id = id;
         this.codec = codec;
     }
@@ -53,17 +58,20 @@ final class Typed<T> {
     }
 
     byte[] encode(T value) {
-        return codec.encode(value);
+        return Losses.through(client, () -> {
+            Losses.requireNoneIn(List.of(codec));
+            return codec.encode(value);
+        });
     }
 
     /** The value and its shape may come from a hostile client. Throws an {@link IllegalArgumentException} if it cannot be read. */
     T decode(Value value) {
-        return decode(value, Evolution.LENIENT);
+        return Losses.through(client, () -> decode(value, Evolution.LENIENT));
     }
 
     /** Decodes a value that is about to be replaced. Also throws if it has a component that this client lacks, and so would erase. */
     T decodeWhole(Value value) {
-        T known = decode(value);
+        T known = decode(value, Evolution.LENIENT);
         try {
             decode(value, Evolution.LOSSLESS);
         } catch (IllegalArgumentException e) {

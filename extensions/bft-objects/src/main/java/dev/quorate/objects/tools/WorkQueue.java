@@ -5,6 +5,8 @@ import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.tools.ToolboxCalls.Fate;
 import dev.quorate.objects.tools.ToolboxCalls.Taken;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -39,7 +41,7 @@ public final class WorkQueue<T> {
     WorkQueue(Caller caller, ObjectId id, Codec<T> codec) {
         this.caller = caller;
         this.id = id;
-        this.type = new Typed<>(id, codec);
+        this.type = new Typed<>(caller.client(), id, codec);
     }
 
     /**
@@ -49,7 +51,7 @@ public final class WorkQueue<T> {
      */
     public void put(T value) {
         byte[] item = type.encode(value);
-        Caller.join(type.send(use -> caller.send(calls -> calls.enqueue(use, item))));
+        Caller.join(() -> type.send(use -> caller.send(calls -> calls.enqueue(use, item))));
     }
 
     /**
@@ -116,12 +118,14 @@ public final class WorkQueue<T> {
 
     /** Stops after as many as there were, because other clients may reject them again meanwhile. */
     private long takeRejected(boolean retries) {
-        Taken step = caller.call(calls -> calls.takeRejected(id, retries));
-        long count = step.count();
-        for (long all = count + step.left(); count < all && step.left() > 0; count += step.count()) {
-            step = caller.call(calls -> calls.takeRejected(id, retries));
-        }
-        return count;
+        List<Taken> steps = new ArrayList<>();
+        return caller.inSteps(true, () -> {
+            steps.add(caller.call(calls -> calls.takeRejected(id, retries)));
+            long count = steps.stream().mapToLong(Taken::count).sum();
+            boolean isDone = steps.getLast().left() == 0
+                    || count >= steps.getFirst().count() + steps.getFirst().left();
+            return isDone ? Optional.of(count) : Optional.empty();
+        });
     }
 
     /** Returns the access control for this queue. */

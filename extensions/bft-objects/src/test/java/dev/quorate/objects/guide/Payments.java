@@ -6,9 +6,11 @@ import dev.quorate.core.InvocationException;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.guide.Accounts.DeniedException;
 import dev.quorate.objects.guide.Accounts.Transfer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** The examples of the guide to retrying calls. */
 final class Payments {
@@ -21,9 +23,12 @@ final class Payments {
             try {
                 return once.transfer(transfer);
             } catch (InvocationException e) {
-                if (e.reason() != InvocationException.Reason.TIMEOUT) {
+                // OVERLOADED says only that this attempt was not sent. An earlier one may have run.
+                if (e.reason() != InvocationException.Reason.TIMEOUT
+                        && e.reason() != InvocationException.Reason.OVERLOADED) {
                     throw e;
                 }
+                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
             }
         }
         throw new TimeoutException("the outcome of " + order + " is unknown");

@@ -75,7 +75,10 @@ class RecoveredBoxOfficeTest {
 
     private static ObjectService service() {
         return ObjectService.of(Holds.class, Office::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(any -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(any -> true));
     }
 
     private TestClusterBuilder cluster(String folder) {

@@ -18,7 +18,7 @@ final class Relay {
     private Relay() {}
 
     static void createTables(Statement sql) throws SQLException {
-        sql.execute("CREATE TABLE events (number BIGINT, kind VARCHAR(16), order_id BIGINT)");
+        sql.execute("CREATE TABLE events (number BIGINT PRIMARY KEY, kind VARCHAR(16), order_id BIGINT)");
         sql.execute("CREATE TABLE progress (next_number BIGINT)");
         sql.execute("INSERT INTO progress VALUES (0)");
     }
@@ -30,7 +30,11 @@ final class Relay {
                 PreparedStatement insert = db.prepareStatement("INSERT INTO events VALUES (?, ?, ?)");
                 ResultSet progress = sql.executeQuery("SELECT next_number FROM progress FOR UPDATE")) {
             progress.next();
-            List<Event> events = orders.events(progress.getLong(1));
+            long next = progress.getLong(1);
+            List<Event> events = orders.events(next);
+            if (!events.isEmpty() && events.getFirst().number() != next) {
+                throw new IllegalStateException("the queue was trimmed beyond event " + next);
+            }
             for (Event event : events) {
                 insert.setLong(1, event.number());
                 insert.setString(2, event.kind().name());

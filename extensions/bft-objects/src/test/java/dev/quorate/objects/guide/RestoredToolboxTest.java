@@ -14,9 +14,12 @@ import dev.quorate.junit.TestClusterBuilder;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.testing.StoreBackups;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -56,6 +59,39 @@ class RestoredToolboxTest {
             assertThat(Toolbox.of(cluster.client(1), "billing").counters().add("billing/invoices", 1))
                     .isEqualTo(12);
         }
+    }
+
+    @Test
+    void fencingTokensKeepRisingThroughEveryRestore() throws Exception {
+        Path first = directory.resolve("first");
+        long last = lastToken(first);
+
+        long again = lastToken(restore(first, "again"));
+        long twice = lastToken(restore(first, "twice"));
+        long next = lastToken(restore(directory.resolve("twice"), "next"));
+
+        assertThat(List.of(last, again, twice, next)).isSorted().doesNotHaveDuplicates();
+    }
+
+    /** Takes a backup, and then a token that it lacks. */
+    private static long lastToken(Path folder) throws Exception {
+        try (TestCluster cluster = cluster(folder).replicas(1).open()) {
+            if (!cluster.config().clients().getFirst().mayBackUp()) {
+                cluster.change(change -> change.mayBackUp(new ClientId(0), true));
+            }
+            cluster.client(0).backUp(folder.resolve("backup"));
+            return Toolbox.of(cluster.client(0), "worker")
+                    .lock("archive")
+                    .acquire(Duration.ofMinutes(1))
+                    .fencing();
+        }
+    }
+
+    private Path restore(Path from, String name) throws IOException {
+        ClusterFolder old = new ClusterFolder(from);
+        Restore.of(List.of(from.resolve("backup")), old, step -> {})
+                .withKeysOf(old, directory.resolve(name), Toolbox.service(RULES));
+        return directory.resolve(name);
     }
 
     private static TestClusterBuilder cluster(Path folder) {

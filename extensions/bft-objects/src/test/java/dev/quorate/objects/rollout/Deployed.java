@@ -51,6 +51,9 @@ final class Deployed {
 
     static ObjectService service() {
         return ObjectService.of(Escrows.class, Ledger::new)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 }

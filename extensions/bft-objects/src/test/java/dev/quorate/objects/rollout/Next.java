@@ -124,6 +124,9 @@ final class Next {
     static ObjectService service() {
         return ObjectService.of(Escrows.class, Ledger::new)
                 .serviceVersions(0, 1)
-                .withJournal(JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(Duration.ofDays(30))
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 }

@@ -92,6 +92,12 @@ public final class RestoreCommand implements Callable<Integer> {
             description = "Verify the backups against this cluster fingerprint instead.")
     private Fingerprint fingerprint;
 
+    @Option(
+            names = "--revive-revoked-keys",
+            description = "Restore without --from, if every copy of the old cluster.yaml is lost. Client keys that were"
+                    + " revoked or rotated after the backups become valid again.")
+    private boolean revivesKeys;
+
     @Option(names = "--cards", arity = "1..*", paramLabel = "CARD", description = "The cards of all parties.")
     private List<Path> cards = List.of();
 
@@ -148,6 +154,9 @@ public final class RestoreCommand implements Callable<Integer> {
         try (Pipes pipes = new Pipes(path)) {
             Restore restore = read(pipes, old, progress);
 
+            if (revivesKeys) {
+                restore.reviveRevokedKeys();
+            }
             restore.acceptChanges(consent.accepted());
             restore.acceptDoubts(strict.refusingOrWarning(spec.commandLine().getOut()));
             successors.forEach((id, name) -> restore.replaceClient(new ClientId(id), clientKey(loaded, name)));
@@ -231,9 +240,12 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void requireOptions() throws IOException {
-        if (from == null && (fingerprint == null || cards.isEmpty())) {
+        if (from == null && (fingerprint == null || cards.isEmpty() || !revivesKeys)) {
             throw CliException.mistake(
-                    "name your directory of the old cluster with --from. If you have none, give --backup-fingerprint and --cards");
+                    "name your directory of the old cluster with --from, because only that knows which keys were revoked."
+                            + " If all copies are lost, give --backup-fingerprint, --cards and --revive-revoked-keys");
+        } else if (from != null && revivesKeys) {
+            throw CliException.mistake("--revive-revoked-keys is only for a restore without --from");
         } else if (cards.isEmpty() && (threshold != null || !successors.isEmpty())) {
             throw CliException.mistake("--threshold and --replace-client need --cards");
         } else if ((upTo != null && upTo < 0) || successors.keySet().stream().anyMatch(id -> id < 0)) {

@@ -73,17 +73,14 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
 
     private void printClients(ClusterConfig ofBackups, ClusterConfig config) throws IOException {
         Optional<ClusterConfig> known = old.isPresent() ? Optional.of(old.get().config()) : Optional.empty();
-        known = known.filter(given -> given.clusterId().equals(ofBackups.clusterId()));
         if (known.isEmpty()) {
-            Program.warn(
-                    spec,
-                    "the clients are those of the backups. A key that was replaced or revoked later is valid again. To avoid that,"
-                            + " restore with --from and the last cluster.yaml of the cluster that made the backups");
+            say("The clients are those of the backups, so revoke again each key that was revoked or replaced later.");
         } else if (known.get().epoch().number() > ofBackups.epoch().number()) {
             say("The clients are those of " + old.get().configFile() + ", which is newer than the backups.");
             ChangeText.ofClients(ofBackups, known.get()).forEach(line -> say("  " + line));
         }
-        say("Clients keep their ids, and need the new cluster.yaml.");
+        say("Clients keep their ids, and need the new cluster.yaml."
+                + (cards.isEmpty() ? "" : " Only those on a card with a replica may back up."));
         for (Card card : cards) {
             card.key(Card.Role.CLIENT)
                     .flatMap(config::clientWithKey)
@@ -130,7 +127,8 @@ record RestoreReport(CommandSpec spec, Path path, Optional<ClusterFolder> old, L
             Program.warn(
                     spec,
                     path + " belongs to " + Files.getOwner(path).getName() + ", but the old directory to " + user
-                            + ". If that user runs the replica: chown -R " + user + ": " + Text.quote(path));
+                            + ". If that user runs the replica: chown -R " + Text.quote(Path.of(user + ":")) + " "
+                            + Text.quote(path));
         }
     }
 

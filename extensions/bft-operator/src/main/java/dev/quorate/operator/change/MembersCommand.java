@@ -81,7 +81,7 @@ public final class MembersCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            newcomer.join(options, address, Optional.empty());
+            newcomer.join(options, address, Optional.empty(), _ -> {});
             return 0;
         }
     }
@@ -95,9 +95,15 @@ public final class MembersCommand implements Callable<Integer> {
         @Parameters(index = "1", paramLabel = "N", description = "The replica's number.")
         private int number;
 
+        @Mixin
+        private BackupRights rights;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
-            Reconfiguration.run(options, pending -> pending.change().removeReplica(pending.idOf(number)));
+            Reconfiguration.run(options, pending -> {
+                pending.change().removeReplica(pending.idOf(number));
+                rights.decide(pending);
+            });
             return 0;
         }
     }
@@ -122,9 +128,12 @@ public final class MembersCommand implements Callable<Integer> {
         @Mixin
         private Newcomer newcomer;
 
+        @Mixin
+        private BackupRights rights;
+
         @Override
         public Integer call() throws IOException, InterruptedException {
-            newcomer.join(options, address, Optional.of(leaving));
+            newcomer.join(options, address, Optional.of(leaving), rights::decide);
             return 0;
         }
     }

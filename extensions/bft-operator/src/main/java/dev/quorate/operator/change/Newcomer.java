@@ -56,8 +56,9 @@ final class Newcomer {
      *
      * @param address null if a card has it
      * @param leaving the number of the replica that it replaces, if any
+     * @param rest completes the change
      */
-    void join(ChangeOptions options, Address address, Optional<Integer> leaving)
+    void join(ChangeOptions options, Address address, Optional<Integer> leaving, Reconfiguration.Plan rest)
             throws IOException, InterruptedException {
         if (admission.hasCard() == (address != null) || (admission.hasCard() && (key != null || usig != null))) {
             throw CliException.mistake("give either --card, or an ADDRESS with or without --key and --identity");
@@ -72,6 +73,7 @@ final class Newcomer {
             } else {
                 add(pending, place, address, makeFiles(pending));
             }
+            rest.add(pending);
         });
         if (number == null) {
             number = highestNumber(next);

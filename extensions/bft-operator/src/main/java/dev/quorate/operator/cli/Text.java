@@ -2,6 +2,7 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.core.service.LogText;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.crypto.PrivateFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -58,7 +59,6 @@ public final class Text {
 
     /** A path as one writes it in a shell. */
     public static String quote(Path path) {
-        String text = path.toString();
-        return text.matches("[A-Za-z0-9_./:@%+=~-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return PrivateFiles.quote(path);
     }
 }

@@ -6,8 +6,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Founding;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.core.storage.StateEngineProvider;
-import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClusterSummary;
@@ -86,12 +84,8 @@ public class FoundCommand implements Callable<Integer> {
         for (Path file : files) {
             cards.add(Card.load(file));
         }
-        // Not FileStore.keepsMapsOnDisk(): one machine's system properties must not change the fingerprint.
-        boolean hasRocksDb = Plugins.of(StateEngineProvider.class).findAny().isPresent();
-        Founding founding = Founding.of(cards)
-                .fastReads(options.fastReads())
-                .mapOnDisk(hasRocksDb)
-                .versions(options.versions(spec, service, path));
+        Founding founding =
+                Founding.of(cards).fastReads(options.fastReads()).versions(options.versions(spec, service, path));
         if (threshold != null) {
             founding.threshold(threshold);
         }

@@ -40,7 +40,7 @@ record ExportPage(String cluster, long epoch, Journal.Page content, List<StoredE
                 throw noPage();
             }
             try {
-                page = assembler.add(Bytes.wrap(receipt.result()));
+                page = assembler.add(Bytes.wrap(part.outcome().result()));
             } catch (RuntimeException e) {
                 throw noPage();
             }

@@ -13,7 +13,10 @@ record SignedHead(Receipt receipt, long epoch, JournalHead content) {
         ReceiptContent signed = ReceiptContent.decode(receipt.encode());
         try {
             return signed.call().equals(JournalHead.CALL)
-                    ? Optional.of(new SignedHead(receipt, signed.epoch(), JournalHead.decode(receipt.result())))
+                    ? Optional.of(new SignedHead(
+                            receipt,
+                            signed.epoch(),
+                            JournalHead.decode(signed.outcome().result())))
                     : Optional.empty();
         } catch (RuntimeException e) {
             return Optional.empty(); // The read was refused.

@@ -376,7 +376,8 @@ class CheckJournalTest {
     private static Bytes reply(long from, int count, long end) throws Exception {
         String receipt = (String) ((List<?>) JsonText.read(sample().get(0)).get(ExportPage.RECEIPTS)).get(0);
         ByteBuffer in = ByteBuffer.wrap(
-                Receipt.decode(Bytes.wrap(Base64.getMimeDecoder().decode(receipt)))
+                ReceiptContent.decode(Bytes.wrap(Base64.getMimeDecoder().decode(receipt)))
+                        .outcome()
                         .result());
         int length = (int) (16 + in.getLong(16) + in.getLong(24));
         ByteBuffer out = ByteBuffer.allocate(16 + count * length).putLong(from).putLong(end);

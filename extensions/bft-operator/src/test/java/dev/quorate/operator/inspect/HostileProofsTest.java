@@ -70,7 +70,7 @@ class HostileProofsTest {
                 try {
                     ReceiptContent sound = ReceiptContent.decode(
                             cluster.readWithReceipt(call).join().encode());
-                    return CompletableFuture.completedFuture(Receipt.decode(new ReceiptContent(
+                    return CompletableFuture.completedFuture(Receipt.ofOwnCall(new ReceiptContent(
                                     sound.clusterId(),
                                     sound.epoch(),
                                     sound.call(),

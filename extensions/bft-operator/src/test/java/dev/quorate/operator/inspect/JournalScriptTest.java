@@ -137,8 +137,10 @@ class JournalScriptTest {
 
     private final PlayedCluster cluster = new PlayedCluster(
             () -> ObjectService.of(Everything.class, Sink::new)
-                    .withJournal(
-                            JournalRules.since(0).keptFor(Duration.ofDays(30)).readableBy(client -> true)),
+                    .withJournal(JournalRules.since(0)
+                            .keptFor(Duration.ofDays(30))
+                            .bytesPerClient(1L << 30)
+                            .readableBy(client -> true)),
             Protocol.PBFT,
             1,
             Versions.newestLevel());

@@ -14,7 +14,6 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Decision;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.Identity;
-import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
@@ -274,13 +273,8 @@ final class PlayedCluster extends ClientView {
         List<ReceiptContent.Signature> signatures = replicas.stream()
                 .map(replica -> new ReceiptContent.Signature(replica.number(), signature(replica, signed)))
                 .toList();
-        try {
-            return Receipt.decode(
-                    new ReceiptContent(cluster().clusterId(), epoch, call, stated.value(), signatures, changes)
-                            .encode());
-        } catch (InvalidProofException e) {
-            throw new AssertionError(e);
-        }
+        return Receipt.ofOwnCall(
+                new ReceiptContent(cluster().clusterId(), epoch, call, stated.value(), signatures, changes).encode());
     }
 
     /** Ends the epoch before {@code next} at the current position, with votes as docs/internals/call-format.md has them. */

@@ -79,7 +79,7 @@ class ChoiceTest {
 
     @Test
     void aNewClusterHasSpaceForMoreOutcomesOnDisk() throws Exception {
-        assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest(0))).isEqualTo(2048);
+        assertThat(keyedCallMib("disk", Limits.defaults(), Versions.newest(0))).isEqualTo(16_384);
         assertThat(keyedCallMib("chosen", Limits.defaults().with(Limit.KEYED_CALL_MIB, 256), Versions.newest(0)))
                 .isEqualTo(256);
         System.setProperty("quorate.rocksdb", "false");

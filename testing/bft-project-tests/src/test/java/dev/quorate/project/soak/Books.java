@@ -38,7 +38,10 @@ public final class Books implements Bank {
 
     static ObjectService service() {
         return ObjectService.of(Bank.class, Books::new)
-                .withJournal(JournalRules.since(0).keptFor(JOURNAL_RETENTION).readableBy(client -> true));
+                .withJournal(JournalRules.since(0)
+                        .keptFor(JOURNAL_RETENTION)
+                        .bytesPerClient(1L << 30)
+                        .readableBy(client -> true));
     }
 
     @Override
