@@ -33,10 +33,11 @@ class ObjectSimulationTest {
     void someCallsHaveAKey() {
         List<ObjectService> services = new ArrayList<>();
         Simulation simulation = ObjectSimulation.of(() -> {
-            ObjectService service = ObjectService.of(Accounts.class, Ledger::new);
-            services.add(service);
-            return service;
-        });
+                    ObjectService service = ObjectService.of(Accounts.class, Ledger::new);
+                    services.add(service);
+                    return service;
+                })
+                .inOneJvm();
         LongStream.range(0, 4).forEach(simulation::run);
 
         assertThat(services).anyMatch(service -> service.state().size() > 0);

@@ -100,7 +100,7 @@ final class NativeLibrary {
     static String advice(Throwable failure) {
         String words = failure.toString();
         if (failure instanceof IllegalCallerException) {
-            return "Java denies native access: start it with --enable-native-access=ALL-UNNAMED, or on the module path with the modules that docs/operate/jvm-options.md lists";
+            return "Java denies native access: start it with --enable-native-access=ALL-UNNAMED, or on the module path with the modules that docs/operate/platforms.md lists";
         } else if (words.contains("libstdc++") || words.contains("libgcc")) {
             return "It needs the C++ runtime: install libstdc++, on Alpine with 'apk add libstdc++'";
         } else if (UNFIT.matcher(words).find()) {
