@@ -45,34 +45,29 @@ public final class OperationFormat {
 
     public static byte[] encode(KvOperation operation) {
         StrictWriter out = new StrictWriter();
-        if (operation instanceof Put put) {
-            out.writeByte(PUT).writeBytes(put.key()).writeBytes(put.value());
-        } else if (operation instanceof Get get) {
-            out.writeByte(GET).writeBytes(get.key());
-        } else if (operation instanceof Delete delete) {
-            out.writeByte(DELETE).writeBytes(delete.key());
-        } else if (operation instanceof CompareAndSet cas) {
-            out.writeByte(COMPARE_AND_SET)
-                    .writeBytes(cas.key())
-                    .writeOptionalBytes(cas.expected())
-                    .writeBytes(cas.update());
-        } else if (operation instanceof Scan scan) {
-            out.writeByte(SCAN)
-                    .writeBytes(scan.from())
-                    .writeOptionalBytes(scan.to())
-                    .writeInt(scan.limit());
-        } else if (operation instanceof Size) {
-            out.writeByte(SIZE);
-        } else if (operation instanceof Noop noop) {
-            out.writeByte(NOOP).writeBytes(noop.padding()).writeInt(noop.resultBytes());
-        } else if (operation instanceof Fill fill) {
-            out.writeByte(FILL)
-                    .writeBytes(MARK)
-                    .writeLong(fill.first())
-                    .writeInt(fill.count())
-                    .writeInt(fill.valueBytes());
-        } else if (operation instanceof Migrate) {
-            out.writeByte(MIGRATE).writeBytes(MARK);
+        switch (operation) {
+            case Put put -> out.writeByte(PUT).writeBytes(put.key()).writeBytes(put.value());
+            case Get get -> out.writeByte(GET).writeBytes(get.key());
+            case Delete delete -> out.writeByte(DELETE).writeBytes(delete.key());
+            case CompareAndSet cas ->
+                out.writeByte(COMPARE_AND_SET)
+                        .writeBytes(cas.key())
+                        .writeOptionalBytes(cas.expected())
+                        .writeBytes(cas.update());
+            case Scan scan ->
+                out.writeByte(SCAN)
+                        .writeBytes(scan.from())
+                        .writeOptionalBytes(scan.to())
+                        .writeInt(scan.limit());
+            case Size _ -> out.writeByte(SIZE);
+            case Noop noop -> out.writeByte(NOOP).writeBytes(noop.padding()).writeInt(noop.resultBytes());
+            case Fill fill ->
+                out.writeByte(FILL)
+                        .writeBytes(MARK)
+                        .writeLong(fill.first())
+                        .writeInt(fill.count())
+                        .writeInt(fill.valueBytes());
+            case Migrate _ -> out.writeByte(MIGRATE).writeBytes(MARK);
         }
         return out.toByteArray();
     }

@@ -36,22 +36,19 @@ public final class ResultFormat {
 
     public static byte[] encode(KvResult result) {
         StrictWriter out = new StrictWriter();
-        if (result instanceof Done) {
-            out.writeByte(DONE);
-        } else if (result instanceof Applied applied) {
-            out.writeByte(APPLIED).writeBoolean(applied.applied());
-        } else if (result instanceof Value value) {
-            out.writeByte(VALUE).writeOptionalBytes(value.value());
-        } else if (result instanceof Count count) {
-            out.writeByte(COUNT).writeLong(count.count());
-        } else if (result instanceof Page page) {
-            out.writeByte(PAGE).writeInt(page.entries().size());
-            page.entries().forEach(entry -> out.writeBytes(entry.key()).writeBytes(entry.value()));
-            out.writeBoolean(page.more());
-        } else if (result instanceof Padding padding) {
-            out.writeByte(PADDING).writeBytes(padding.padding());
-        } else if (result instanceof Refused refused) {
-            out.writeByte(REFUSED).writeByte(refused.reason().code());
+        switch (result) {
+            case Done _ -> out.writeByte(DONE);
+            case Applied applied -> out.writeByte(APPLIED).writeBoolean(applied.applied());
+            case Value value -> out.writeByte(VALUE).writeOptionalBytes(value.value());
+            case Count count -> out.writeByte(COUNT).writeLong(count.count());
+            case Page page -> {
+                out.writeByte(PAGE).writeInt(page.entries().size());
+                page.entries().forEach(entry -> out.writeBytes(entry.key()).writeBytes(entry.value()));
+                out.writeBoolean(page.more());
+            }
+            case Padding padding -> out.writeByte(PADDING).writeBytes(padding.padding());
+            case Refused refused ->
+                out.writeByte(REFUSED).writeByte(refused.reason().code());
         }
         return out.toByteArray();
     }
