@@ -3,7 +3,7 @@
 
 # Prints the directories of all modules.
 modules() {
-  sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml | awk '!seen[$0]++'
+  sed -n 's,.*<module>\(.*\)</module>.*,\1,p' pom.xml | awk '$0 != "tools" && !seen[$0]++'
 }
 
 directory_of() {
@@ -18,7 +18,7 @@ tests_of() {
 
 # Prints the build files and main sources on a module's test class path. As in Maven, test and optional dependencies are not inherited.
 class_path_of() {
-  echo pom.xml .mvn .ci
+  echo pom.xml tools/pom.xml .mvn .ci
   # shellcheck disable=SC2046
   awk -v start="${1##*/}" '
     FNR == 1 { name = FILENAME; sub("/pom.xml$", "", name); path = name; sub(".*/", "", name); directory[name] = path }
@@ -39,10 +39,10 @@ class_path_of() {
 # Prints the inputs of a module's tests in the gate, as git pathspecs. SharedFixtureTest finds tests that read other files.
 inputs_of() {
   case ${1##*/} in
-    bft-project-tests) echo . && return ;;
+    system-tests) echo . && return ;;
     bft-core | bft-transport | bft-operator | bft-gateway) echo docs/examples ;;
-    bft-sample-kv-cli) echo bft-sample-kv/{kv,src/test/resources/clusters} ;;
-    bft-simulator-cli) echo bft-simulator/src/test/{java,resources} ;;
+    kv) echo tools/launcher.sh bft-sample-kv/{kv,src/test/resources/clusters} ;;
+    simulate) echo testing/bft-simulator/src/test/{java,resources} ;;
   esac
   echo "$1 :!$1/README.md :!$1/src/test/scenarios.md"
   class_path_of "$1"
@@ -52,8 +52,8 @@ inputs_of() {
 long_inputs_of() {
   inputs_of "$1"
   case ${1##*/} in
-    bft-sample-kv-cli) echo README.md docs/operate/{creating,external-keys,reconfiguration,replicas,clients,keys,switching-protocols,administrators,signing,tpm-setup,tpm-maintenance}.md docs/examples ;;
-    bft-benchmark) echo bft-sample-kv/kv ;;
+    kv) echo README.md docs/operate/{creating,external-keys,reconfiguration,replicas,clients,keys,switching-protocols,administrators,signing,tpm-setup,tpm-maintenance}.md docs/examples ;;
+    benchmark) echo tools/launcher.sh bft-sample-kv/kv ;;
     bft-usig-testkit) echo docs/operate/custom-usig.md ;;
     bft-operator) echo docs/build/{auditing,proofs,receipts}.md docs/operate/journal-exports.md ;;
   esac

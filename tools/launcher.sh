@@ -6,13 +6,13 @@
 #   jar        its jar
 #   modules    the folders of the modules that it runs; the last one makes the jar
 #   libraries  the folders into which Maven copies those modules; none if the jar contains them
-root="$(dirname "$module")"
+root="$(cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 target="$module/target"
 stamp="$target/$program.stamp"
 lock="$target/$program.lock"
 log="$target/$program-build.log"
 # The folder with Java's argument files.
-option_files="$root/bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local"
+option_files="$root/tools/kv/src/main/resources/dev/quorate/sample/kv/cli/local"
 
 fail() {
   echo "$program: $1" >&2
@@ -34,7 +34,7 @@ fi
 
 # is_current FILE MODULE...: whether the file exists, and no source of these modules is newer.
 is_current() {
-  local sources=("$root/pom.xml") name
+  local sources=("$root/pom.xml" "$root/tools/pom.xml") name
   for name in "${@:2}"; do
     sources+=("$root/$name/pom.xml" "$root/$name/src/main")
   done
@@ -68,7 +68,7 @@ is_packaged() {
 # Runs Maven with these arguments, and says which module it is building.
 maven() {
   mvn -B -DfullOutput -f "$root/pom.xml" "$@" </dev/null 2>&1 | tee "$log" |
-    awk -v program="$program" '/^\[INFO\] Building bft-/ { print program ":   " $3 " " $NF; fflush() }' >&2 || {
+    awk -v program="$program" '/^\[INFO\] Building [a-z-]+ / { print program ":   " $3 " " $NF; fflush() }' >&2 || {
     cat "$log" >&2
     fail "the build failed; its output is above, and in $log"
   }

@@ -60,7 +60,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.quorate</groupId>
-          <artifactId>bft-test-support</artifactId>
+          <artifactId>test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -47,7 +47,7 @@
         </dependency>
         <dependency>
           <groupId>dev.quorate</groupId>
-          <artifactId>bft-test-support</artifactId>
+          <artifactId>test-support</artifactId>
           <scope>test</scope>
         </dependency>
         <!-- Tests make a maker's certificates. -->

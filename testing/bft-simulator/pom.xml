@@ -8,6 +8,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>3.0.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>bft-simulator</artifactId>
@@ -34,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -50,7 +51,7 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- The tests of bft-simulator-cli use the same scripts and broken replicas. -->
+      <!-- The tests of tools/simulate use the same scripts and broken replicas. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

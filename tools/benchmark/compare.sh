@@ -3,14 +3,14 @@
 # Builds the benchmarks when they are missing or older than their sources, and runs the main class.
 jar="$module/target/benchmarks.jar"
 libraries=()
-mapfile -t modules < <(cd "$module/.." && printf '%s\n' {,extensions/}bft-*)
-source "$module/../.mvn/launcher.sh"
+mapfile -t modules < <(cd "$module/../.." && printf '%s\n' {,extensions/}bft-* tools/{kv,benchmark})
+source "$module/../launcher.sh"
 # All programs share one build.
 stamp="$target/compare.stamp"
 lock="$target/compare.lock"
 
 build() {
-  maven -pl :bft-benchmark -am -Dmaven.test.skip=true package
+  maven -pl :benchmark -am -Dmaven.test.skip=true package
 }
 
 build_if_needed

@@ -6,17 +6,15 @@
 
   <parent>
     <groupId>dev.quorate</groupId>
-    <artifactId>quorate</artifactId>
+    <artifactId>tools</artifactId>
     <version>3.0.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>bft-benchmark</artifactId>
+  <artifactId>benchmark</artifactId>
   <name>${project.artifactId}</name>
-  <description>JMH benchmarks, and the comparisons with etcd, PostgreSQL and other builds; not published</description>
+  <description>JMH benchmarks, and the comparisons with etcd, PostgreSQL and other builds</description>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
@@ -50,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-sample-kv-cli</artifactId>
+      <artifactId>kv</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -88,7 +86,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

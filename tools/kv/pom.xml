@@ -6,19 +6,15 @@
 
   <parent>
     <groupId>dev.quorate</groupId>
-    <artifactId>quorate</artifactId>
+    <artifactId>tools</artifactId>
     <version>3.0.0-SNAPSHOT</version>
   </parent>
 
-  <artifactId>bft-sample-kv-cli</artifactId>
+  <artifactId>kv</artifactId>
   <name>${project.artifactId}</name>
-  <description>The command kv, with the sample's demos and benchmarks; not published</description>
+  <description>The command kv, with the sample's demos and benchmarks</description>
 
   <properties>
-    <module.name>dev.quorate.sample.kv.cli</module.name>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <program.directory>${maven.multiModuleProjectDirectory}/bft-sample-kv/target</program.directory>
   </properties>
 
@@ -101,7 +97,7 @@
         </dependency>
         <dependency>
           <groupId>dev.quorate</groupId>
-          <artifactId>bft-test-support</artifactId>
+          <artifactId>test-support</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>
@@ -134,13 +130,23 @@
       </testResource>
       <!-- The clusters that earlier releases of the sample wrote. Raising them takes the commands. -->
       <testResource>
-        <directory>../bft-sample-kv/src/test/resources/clusters</directory>
+        <directory>../../bft-sample-kv/src/test/resources/clusters</directory>
         <targetPath>clusters</targetPath>
       </testResource>
     </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- The system tests start clusters with the same helpers. -->
+          <execution>
+            <id>tests</id>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
         <configuration>
           <outputDirectory>${program.directory}</outputDirectory>
           <archive>

@@ -6,21 +6,15 @@
 
   <parent>
     <groupId>dev.quorate</groupId>
-    <artifactId>quorate</artifactId>
+    <artifactId>tools</artifactId>
     <version>3.0.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>bft-simulator-cli</artifactId>
+  <artifactId>simulate</artifactId>
   <name>${project.artifactId}</name>
-  <description>The simulator's command line and searches; not published</description>
+  <description>The simulator's command line, its searches, and the application that its campaign runs</description>
 
   <properties>
-    <module.name>dev.quorate.simulator.cli</module.name>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <program.directory>${maven.multiModuleProjectDirectory}/bft-simulator/target</program.directory>
     <test.tier>4</test.tier>
   </properties>
 
@@ -34,6 +28,10 @@
       <artifactId>bft-trace</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-objects</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -43,7 +41,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -69,8 +67,7 @@
     </profile>
   </profiles>
 
-  <!-- Writes simulate.jar and its libraries to bft-simulator/target, for bft-simulator/simulate. Without a binding slf4j is
-       silent: what simulated replicas log is of no use, and slow. -->
+  <!-- Without a binding slf4j is silent: what simulated replicas log is of no use, and slow. -->
   <build>
     <finalName>simulate</finalName>
     <plugins>
@@ -86,7 +83,6 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <outputDirectory>${program.directory}</outputDirectory>
           <archive>
             <manifest>
               <mainClass>dev.quorate.simulator.cli.Main</mainClass>
@@ -105,7 +101,7 @@
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <outputDirectory>${program.directory}/lib</outputDirectory>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
               <useBaseVersion>true</useBaseVersion>
               <overWriteSnapshots>true</overWriteSnapshots>

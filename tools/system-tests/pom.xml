@@ -6,20 +6,16 @@
 
   <parent>
     <groupId>dev.quorate</groupId>
-    <artifactId>quorate</artifactId>
+    <artifactId>tools</artifactId>
     <version>3.0.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>bft-project-tests</artifactId>
+  <artifactId>system-tests</artifactId>
   <name>${project.artifactId}</name>
-  <description>Tests of rules that span all modules; not published</description>
+  <description>Tests of whole clusters of processes, of the manual, and of rules that span all modules</description>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
@@ -28,13 +24,13 @@
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-sample-kv-cli</artifactId>
+      <artifactId>kv</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-simulator-cli</artifactId>
+      <artifactId>simulate</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
@@ -70,7 +66,7 @@
     </dependency>
     <dependency>
       <groupId>dev.quorate</groupId>
-      <artifactId>bft-test-support</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -79,4 +75,38 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- A build that compiles no tests makes no jar of them. -->
+      <id>shared-tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.quorate</groupId>
+          <artifactId>kv</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Most of these tests run a cluster of processes. Running more than two at once saves no time, and starves replicas that are starting. -->
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,20 +6,13 @@
 
   <parent>
     <groupId>dev.quorate</groupId>
-    <artifactId>quorate</artifactId>
+    <artifactId>tools</artifactId>
     <version>3.0.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>bft-test-support</artifactId>
+  <artifactId>test-support</artifactId>
   <name>${project.artifactId}</name>
-  <description>Keys, a service and time limits for Quorate's own tests; not published</description>
-
-  <properties>
-    <module.name>dev.quorate.testing</module.name>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
-  </properties>
+  <description>Keys, a service and time limits for Quorate's own tests</description>
 
   <dependencies>
     <dependency>

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks what one of four replicas sends, over all its runs, against testing/proofs/pbft.smt2. A failure names the fact or
+ * Checks what one of four replicas sends, over all its runs, against tools/proofs/pbft.smt2. A failure names the fact or
  * step that is broken: "commit", "silent", "one-signature", "allowed" or "reported".
  */
 final class ProvenSteps {

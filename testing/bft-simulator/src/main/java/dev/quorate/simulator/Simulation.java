@@ -514,7 +514,7 @@ public final class Simulation {
     }
 
     private String command(Seed seed, RunPlan plan) {
-        StringBuilder command = new StringBuilder("bft-simulator/simulate --protocol ")
+        StringBuilder command = new StringBuilder("tools/simulate/simulate --protocol ")
                 .append(protocol.configName())
                 .append(" --seed ")
                 .append(seed);

@@ -1,6 +1,6 @@
 /**
- * Measurements with JMH: {@code mvn -pl bft-benchmark -am -DskipTests package}, then {@code java -jar
- * bft-benchmark/target/benchmarks.jar}.
+ * Measurements with JMH: {@code mvn -pl benchmark -am -DskipTests package}, then {@code java -jar
+ * tools/benchmark/target/benchmarks.jar}.
  *
  * <p>API level: internal.
  */

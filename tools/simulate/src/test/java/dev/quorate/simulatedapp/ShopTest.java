@@ -7,7 +7,6 @@ import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.node.client.Application;
 import dev.quorate.simulator.situation.Situation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,12 +14,15 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Execution(ExecutionMode.SAME_THREAD)
 class ShopTest {
     private static Simulation simulation(Protocol protocol) {
-        return Simulation.ofApplication(Application.find().orElseThrow()).protocol(protocol);
+        return Simulation.ofApplication(new Shop()).protocol(protocol);
     }
 
     /** Its processes have threads of their own. */

@@ -29,7 +29,14 @@ class CiScriptsTest {
     void createRepository() throws Exception {
         Programs.assumeInstalled("git");
         for (String file : List.of(
-                "pom.xml", "README.md", ".gitignore", ".ci/run", ".ci/changed", ".ci/nightly", ".ci/inputs.sh")) {
+                "pom.xml",
+                "tools/pom.xml",
+                "README.md",
+                ".gitignore",
+                ".ci/run",
+                ".ci/changed",
+                ".ci/nightly",
+                ".ci/inputs.sh")) {
             copy(file);
         }
         for (Path module : Sources.modules().values()) {
@@ -44,11 +51,11 @@ class CiScriptsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "docs/concepts.md, bft-project-tests",
-        "bft-sample-kv/README.md, bft-project-tests",
-        "bft-core/src/test/resources/levels/level-5.txt, bft-core bft-project-tests",
-        "docs/examples/check_receipt.py, bft-core bft-transport bft-operator bft-gateway bft-project-tests",
-        "extensions/bft-gateway/src/main/New.java, bft-sample-kv-cli bft-benchmark bft-gateway bft-project-tests starter"
+        "docs/concepts.md, system-tests",
+        "bft-sample-kv/README.md, system-tests",
+        "bft-core/src/test/resources/levels/level-5.txt, bft-core system-tests",
+        "docs/examples/check_receipt.py, bft-core bft-transport bft-operator bft-gateway system-tests",
+        "extensions/bft-gateway/src/main/New.java, bft-gateway kv benchmark system-tests starter"
     })
     void aChangeSelectsTheModulesThatDependOnIt(String file, String modules) throws Exception {
         write(file, "changed");
@@ -102,8 +109,8 @@ class CiScriptsTest {
     @Test
     void proofsThatCannotRunAreNoEvidence() throws Exception {
         Programs.assumeInstalled("python3");
-        copy("testing/proofs/check");
-        copy("testing/proofs/epochs.smt2");
+        copy("tools/proofs/check");
+        copy("tools/proofs/epochs.smt2");
         commit();
 
         assertThat(run(1, "Z3=$PWD/missing .ci/nightly proofs")).endsWith(": proofs\n");

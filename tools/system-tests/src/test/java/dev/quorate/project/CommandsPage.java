@@ -37,7 +37,7 @@ final class CommandsPage {
             | Program | Run it with |
             |---|---|
             | `kv` | `bft-sample-kv/kv` |
-            | `simulate` | `bft-simulator/simulate` |
+            | `simulate` | `tools/simulate/simulate` |
             | `usig-isolated` | `java -jar extensions/bft-usig-isolated/target/usig-isolated.jar` |
 
             The two scripts build what they need; `mvn -DskipTests package` builds the jar. Your own program gets the commands of `kv` from

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DeployFilesTest {
     private static final String MEMBERS_PORT = "17000";
     private static final String HTTP_PORT = "17100";
-    private static final String KV_OPTIONS = "bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/";
+    private static final String KV_OPTIONS = "tools/kv/src/main/resources/dev/quorate/sample/kv/cli/local/";
 
     @Test
     void theBenchmarksUseTheJavaOptionsOfTheStartersLocalCluster() throws IOException {

@@ -35,7 +35,7 @@ class DocumentationTest {
     @Test
     void everyScenarioHasATest() {
         Set<String> tested = inTests(TEST);
-        List<String> scenarios = ids("bft-simulator/src/test/scenarios.md", SCENARIO);
+        List<String> scenarios = ids("testing/bft-simulator/src/test/scenarios.md", SCENARIO);
 
         assertThat(scenarios).doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(102);
         assertThat(scenarios).isSubsetOf(tested);

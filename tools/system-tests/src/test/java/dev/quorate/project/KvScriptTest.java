@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The scripts build only some modules, and only when a source of these has changed. On a fresh machine, Maven finds no others. */
 final class KvScriptTest {
     @ParameterizedTest
-    @ValueSource(strings = {"bft-sample-kv/kv", "bft-simulator/simulate"})
+    @ValueSource(strings = {"bft-sample-kv/kv", "tools/simulate/simulate"})
     void theModulesThatAScriptNamesExistAndNeedNoOthers(String script) {
         String list = Sources.groups("\\nmodules=\\(([^)]+)\\)", Sources.read(Sources.ROOT.resolve(script)))
                 .get(0);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {
     private static final String KV = "bft-sample-kv/kv";
-    private static final String SIMULATE = "bft-simulator/simulate";
+    private static final String SIMULATE = "tools/simulate/simulate";
     private static final String BUILDS = "building from source";
 
     @TempDir
@@ -51,7 +51,7 @@ class LauncherTest {
     @Test
     void aJarOfAnotherVersionIsNotUsed() throws Exception {
         packaged(SIMULATE);
-        write("testing/bft-simulated-app/target/lib/bft-objects-0.jar", "");
+        write("tools/simulate/target/lib/bft-objects-0.jar", "");
 
         assertThat(run(SIMULATE, "--help")).contains(BUILDS);
     }
@@ -100,14 +100,14 @@ class LauncherTest {
     private Path packaged(String script) throws IOException {
         String text = Sources.read(Sources.ROOT.resolve(script));
         write(script, text);
-        write(".mvn/launcher.sh", Sources.read(Sources.ROOT.resolve(".mvn/launcher.sh")));
+        write("tools/launcher.sh", Sources.read(Sources.ROOT.resolve("tools/launcher.sh")));
         write("pom.xml", "  <version>1</version>\n");
         for (String module : Sources.groups(
                 "(\\S+)", Sources.groups("\\nmodules=\\(([^)]+)\\)", text).get(0))) {
             write(module + "/target/" + Path.of(module).getFileName() + "-1.jar", "");
             write(module + "/target/lib/bft-core-1.jar", "");
         }
-        Path jar = write(script.replace("/", "/target/") + ".jar", "");
+        Path jar = write(script.replaceFirst("/(?=\\w+$)", "/target/") + ".jar", "");
         write("bin/java", "#!/bin/sh\necho \"$@\"\n");
         write("bin/mvn", "#!/bin/sh\ntouch '" + jar + "'\n");
         return jar.getParent();

@@ -34,7 +34,7 @@ final class Linkage {
         Map<String, Set<String>> references = new TreeMap<>();
         for (Path module : Sources.modules().values()) {
             Path classes = module.resolve("target/classes/dev");
-            if (Files.isDirectory(classes) && !module.endsWith("bft-benchmark")) {
+            if (Files.isDirectory(classes) && !module.endsWith("benchmark")) {
                 for (Path file : Programs.filesIn(classes)) {
                     if (file.toString().endsWith(".class")) {
                         collect(ClassFile.of().parse(file), references);

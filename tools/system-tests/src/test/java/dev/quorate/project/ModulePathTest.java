@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class ModulePathTest {
     private static final Pattern ONLY_FOR_TESTS = Pattern.compile(
-            ".*(test-classes|bft-project-tests|bft-test-support|/(junit|jqwik|assertj|awaitility|hamcrest|archunit|byte-buddy|open-?test|apiguardian|surefire)[^/]*\\.jar).*");
+            ".*(test-classes|system-tests|test-support|/(junit|jqwik|assertj|awaitility|hamcrest|archunit|byte-buddy|open-?test|apiguardian|surefire)[^/]*\\.jar).*");
     private static final String OPTIONS = "--add-modules ALL-MODULE-PATH,ALL-DEFAULT";
 
     private static final String DESCRIPTOR = """

@@ -24,8 +24,8 @@ final class Pages {
                         "CONTRIBUTING.md",
                         "starter/README.md",
                         "bft-sample-kv/README.md",
-                        "bft-benchmark/README.md",
-                        "bft-simulator/src/test/scenarios.md")
+                        "tools/benchmark/README.md",
+                        "testing/bft-simulator/src/test/scenarios.md")
                 .map(ROOT::resolve)
                 .collect(Collectors.toCollection(ArrayList::new));
         pages.addAll(Sources.files(ROOT.resolve("docs"), ".md"));

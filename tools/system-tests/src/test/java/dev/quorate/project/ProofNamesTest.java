@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Ties the models in testing/proofs to the code and the manual, without Z3. See docs/internals/proofs.md. */
+/** Ties the models in tools/proofs to the code and the manual, without Z3. See docs/internals/proofs.md. */
 final class ProofNamesTest {
     private static final List<Source> MAIN = Sources.in("src/main/java").stream()
             .filter(source -> source.name().startsWith("dev.quorate.core."))
@@ -24,10 +24,10 @@ final class ProofNamesTest {
             .filter(source -> source.name().endsWith("Test"))
             .toList();
     private static final Pattern FACT = Pattern.compile("(?m)((?:^;.*\n)*+)^(?!;).*?\\(\\s*fact\\s+(\\S+)");
-    private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\([./]*(testing/proofs/\\w+\\.smt2)\\)");
+    private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\([./]*(tools/proofs/\\w+\\.smt2)\\)");
 
     static List<Path> models() {
-        return Sources.files(Sources.ROOT.resolve("testing/proofs"), ".smt2").stream()
+        return Sources.files(Sources.ROOT.resolve("tools/proofs"), ".smt2").stream()
                 .sorted()
                 .toList();
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs testing/proofs/check on the models, and shows that it fails on broken ones. */
+/** Runs tools/proofs/check on the models, and shows that it fails on broken ones. */
 @Tag("long")
 @DisabledOnOs(OS.WINDOWS)
 final class ProofsTest {
@@ -85,7 +85,7 @@ final class ProofsTest {
     @ParameterizedTest
     @MethodSource("brokenModels")
     void aBrokenModelFails(String right, String wrong, int exitCode, String message) throws Exception {
-        String model = Pages.text("testing/proofs/epochs.smt2");
+        String model = Pages.text("tools/proofs/epochs.smt2");
         assertThat(model).contains(right);
         Path edited = Files.writeString(dir.resolve("edited.smt2"), model.replace(right, wrong));
 
@@ -131,7 +131,7 @@ final class ProofsTest {
     }
 
     private static ProcessBuilder withSolver(Path z3) {
-        ProcessBuilder checker = checker("testing/proofs/epochs.smt2");
+        ProcessBuilder checker = checker("tools/proofs/epochs.smt2");
         checker.environment().put("Z3", z3.toString());
         return checker;
     }
@@ -146,7 +146,7 @@ final class ProofsTest {
 
     private static ProcessBuilder checker(String... arguments) {
         ProcessBuilder checker =
-                new ProcessBuilder(Sources.ROOT.resolve("testing/proofs/check").toString());
+                new ProcessBuilder(Sources.ROOT.resolve("tools/proofs/check").toString());
         checker.command().addAll(List.of(arguments));
         return checker.directory(Sources.ROOT.toFile()).redirectErrorStream(true);
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine;
 /** The generated pages in docs/reference say what the code says. With the property {@code rewrite}, this test writes them. */
 class ReferenceTest {
     private static final String REWRITE =
-            "mvn -pl :bft-project-tests -am test -Dtest=ReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Drewrite";
+            "mvn -pl :system-tests -am test -Dtest=ReferenceTest -Dsurefire.failIfNoSpecifiedTests=false -Drewrite";
 
     @Test
     void commands() throws IOException {

@@ -29,14 +29,6 @@ class ReleaseTest {
     private static final String HOME = "https://example.org/quorate";
     private static final String PASSPHRASE = "of the release test";
     private static final String COMMAND = "mvn -Prelease -Dmaven.test.skip deploy";
-    private static final Set<String> UNPUBLISHED = Set.of(
-            "bft-test-support",
-            "bft-project-tests",
-            "bft-simulated-app",
-            "bft-simulator-cli",
-            "bft-sample-kv-cli",
-            "bft-benchmark",
-            "starter");
     private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
 
     @TempDir
@@ -144,7 +136,7 @@ class ReleaseTest {
 
     private static List<String> publishedModules() {
         return Sources.modules().keySet().stream()
-                .filter(module -> !UNPUBLISHED.contains(module))
+                .filter(module -> module.startsWith("bft-"))
                 .toList();
     }
 

@@ -19,7 +19,7 @@ class ScriptLocaleTest {
     private Path temporary;
 
     @ParameterizedTest
-    @ValueSource(strings = {"bft-sample-kv/kv", "bft-simulator/simulate"})
+    @ValueSource(strings = {"bft-sample-kv/kv", "tools/simulate/simulate"})
     void aLocaleThatIsNotInstalledIsReplaced(String script) throws IOException, InterruptedException {
         Path out = temporary.resolve("out");
         ProcessBuilder command = new ProcessBuilder("bash", builtCopyOf(script).toString())
@@ -42,8 +42,8 @@ class ScriptLocaleTest {
         Files.createFile(target.resolve(copy.getFileName() + ".jar"));
         Files.createFile(target.resolve(copy.getFileName() + ".stamp"));
         Files.copy(
-                Sources.ROOT.resolve(".mvn/launcher.sh"),
-                Files.createDirectory(temporary.resolve(".mvn")).resolve("launcher.sh"));
+                Sources.ROOT.resolve("tools/launcher.sh"),
+                Files.createDirectories(temporary.resolve("tools")).resolve("launcher.sh"));
         return Files.copy(Sources.ROOT.resolve(script), copy);
     }
 

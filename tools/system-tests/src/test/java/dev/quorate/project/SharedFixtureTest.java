@@ -55,10 +55,10 @@ class SharedFixtureTest {
                 new Rule(
                         "(?s)\\A(?!package dev\\.quorate\\.project).*(\"(\\.\\./)+(docs|starter|bft-|extensions|testing|\\.|[A-Z]+\\.md)[^\"]|Path\\.of\\(\"\\.\\.[/.]*\"|Path\\.of\\(\"\"\\)\\s*\\.toAbsolutePath\\(\\)\\s*\\.getParent)",
                         "Path.of(\"../docs/concepts.md\")",
-                        ".ci/changed would miss a change to a file outside the module. Move the test to bft-project-tests,"
+                        ".ci/changed would miss a change to a file outside the module. Move the test to system-tests,"
                                 + " or add the file to .ci/inputs.sh",
                         Set.of(
-                                // These are in bft-project-tests.
+                                // These are in system-tests.
                                 "ConfigurationPageTest",
                                 "DocumentedCommandsTest",
                                 // .ci/inputs.sh covers these.
@@ -81,7 +81,7 @@ class SharedFixtureTest {
                         "\"java\\.home\"[^;]*[\"/]java\"|current\\(\\)\\s*\\.info\\(\\)\\s*\\.command\\(|Programs\\.JAVA,[^;]*\"-cp\"",
                         "Path.of(System.getProperty(\"java.home\"), \"bin\", \"java\")",
                         "Use Programs.java(main, options, arguments), or Programs.JAVA to run a jar or a module",
-                        // bft-test-support depends on its module.
+                        // test-support depends on its module.
                         Set.of("SoftwareUsigTest")),
                 new Rule(
                         "Replica\\.builder\\(|<Replica> \\w+ = new |Replica\\[]",

@@ -45,6 +45,7 @@ final class Sources {
         for (String folder : groups("<module>(.+)</module>", read(ROOT.resolve("pom.xml")))) {
             modules.put(Path.of(folder).getFileName().toString(), ROOT.resolve(folder));
         }
+        modules.remove("tools"); // Only a parent.
         return modules;
     }
 

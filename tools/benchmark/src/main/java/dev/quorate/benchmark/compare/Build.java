@@ -4,26 +4,37 @@ import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A checkout of Quorate, under the name that the user knows it by. */
-record Build(String name, Path checkout) {
+record Build(String name, Path checkout, Path javaOptions) {
     static final String LAUNCHER = "bft-sample-kv/kv";
     static final String JAR = "bft-sample-kv/target/kv.jar";
-    static final String OPTIONS = "bft-sample-kv/src/main/resources/dev/quorate/sample/kv/cli/local/java.options";
+    static final String OPTIONS = "src/main/resources/dev/quorate/sample/kv/cli/local/java.options";
 
     /** Takes the folder of that name, or else extracts that commit of the {@code repository} into the workspace. */
     static Build find(String name, Path repository, Workspace workspace) throws IOException, InterruptedException {
         Path checkout = Files.isDirectory(Path.of(name))
                 ? Path.of(name).toAbsolutePath()
                 : extract(name, repository, workspace);
-        for (String file : List.of(LAUNCHER, OPTIONS)) {
-            if (!Files.isRegularFile(checkout.resolve(file))) {
-                throw CliException.mistake(
-                        "'" + name + "' has no " + file + ": name the root of a Quorate checkout, or a later commit");
-            }
-        }
-        return new Build(name, checkout);
+        return of(name, checkout);
+    }
+
+    static Build of(String name, Path checkout) {
+        return new Build(
+                name,
+                checkout,
+                optionsIn(checkout)
+                        .orElseThrow(() -> CliException.mistake("'" + name + "' has no " + LAUNCHER
+                                + " with Java options: name the root of a Quorate checkout, or a later commit")));
+    }
+
+    private static Optional<Path> optionsIn(Path checkout) {
+        return Stream.of("tools/kv", "bft-sample-kv") // The latter has them up to 2.0.
+                .map(module -> checkout.resolve(module).resolve(OPTIONS))
+                .filter(Files::isRegularFile)
+                .findFirst();
     }
 
     private static Path extract(String commit, Path repository, Workspace workspace)

@@ -154,7 +154,7 @@ public final class CostCommand implements Callable<Integer> {
     private Map<Load, Lockstep.Rounds> measure(Workspace workspace, List<Load> loads, Progress progress)
             throws IOException, InterruptedException {
         Path checkout = Path.of(System.getProperty("quorate.checkout", "")).toAbsolutePath();
-        List<Build> builds = List.of(new Build("this checkout", checkout), Build.find(other, checkout, workspace));
+        List<Build> builds = List.of(Build.of("this checkout", checkout), Build.find(other, checkout, workspace));
         for (Build build : builds) {
             progress.say("building " + build.name() + " if necessary");
             build.update(workspace);

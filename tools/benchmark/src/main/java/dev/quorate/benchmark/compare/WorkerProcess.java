@@ -47,11 +47,8 @@ final class WorkerProcess implements Lockstep.Side {
 
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(
-                "@" + build.checkout().resolve(Build.OPTIONS),
-                "-XX:+UseSerialGC",
-                "-Xmn64m",
-                "-XX:+UseTransparentHugePages"));
+        command.addAll(
+                List.of("@" + build.javaOptions(), "-XX:+UseSerialGC", "-Xmn64m", "-XX:+UseTransparentHugePages"));
         command.addAll(options);
         command.addAll(List.of("-cp", build.checkout().resolve(Build.JAR) + File.pathSeparator + ownClasses(folder)));
         command.addAll(List.of(CostWorker.class.getName(), protocol.name(), agent.toString()));

@@ -23,6 +23,8 @@ import picocli.CommandLine;
 
 @EnabledOnOs(OS.LINUX)
 class CostCommandTest {
+    private static final String OPTIONS = "tools/kv/" + Build.OPTIONS;
+
     @TempDir
     private Path checkouts;
 
@@ -32,15 +34,15 @@ class CostCommandTest {
     /** A checkout that needs no build: this test's classes, with one more Java option for the replicas. */
     private Path checkout(String name, String option) throws IOException {
         Path root = checkouts.resolve(name);
-        for (String file : List.of(Build.OPTIONS, Build.JAR)) {
+        for (String file : List.of(OPTIONS, Build.JAR)) {
             Files.createDirectories(root.resolve(file).getParent());
         }
         Files.createFile(root.resolve(Build.LAUNCHER));
-        Files.writeString(root.resolve(Build.OPTIONS), Files.readString(Path.of("..", Build.OPTIONS)) + option);
+        Files.writeString(root.resolve(OPTIONS), Files.readString(Path.of("../..", OPTIONS)) + option);
         String libraries = Stream.of(System.getProperty("java.class.path").split(":", -1))
                 .map(entry -> Path.of(entry).toUri().toString())
                 .collect(Collectors.joining(" "));
-        WorkerProcess.writeEmptyJar(root.resolve(Build.JAR), "Class-Path", "../src/main/resources/ " + libraries);
+        WorkerProcess.writeEmptyJar(root.resolve(Build.JAR), "Class-Path", libraries);
         return root;
     }
 
@@ -92,8 +94,8 @@ class CostCommandTest {
                 "src | name the root of a Quorate checkout",
                 "no-such-commit | name a checkout's folder, or a commit",
                 "'' | OTHER is empty",
-                ".. --loads=2x2 | choose from [1x1,",
-                ".. --loads=, | choose from [1x1,"
+                "../.. --loads=2x2 | choose from [1x1,",
+                "../.. --loads=, | choose from [1x1,"
             })
     void aMistakeNamesAnAction(String arguments, String advice) {
         StringWriter errors = new StringWriter();

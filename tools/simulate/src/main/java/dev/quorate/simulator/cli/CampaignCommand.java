@@ -6,7 +6,6 @@ import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.check.Exemption;
 import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.Judgements;
-import dev.quorate.simulator.node.client.Application;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,9 +80,7 @@ final class CampaignCommand implements Callable<Integer> {
             throw new CommandLine.ParameterException(spec.commandLine(), "--minutes must be above 0");
         }
         addParts("", 1, () -> map ? Simulation.ofRegisters().onMap() : Simulation.ofRegisters());
-        if (Application.find().isPresent()) { // Otherwise the campaign misses its situations.
-            addParts(" --application", APPLICATION_STRIDE, Main::ofApplication);
-        }
+        addParts(" --application", APPLICATION_STRIDE, Main::ofApplication);
         start = System.nanoTime();
         jobs.run(0, Math.multiplyExact(seeds.last() - seeds.first() + 1, parts.size()) - 1, this::run);
         spec.commandLine().getErr().println();

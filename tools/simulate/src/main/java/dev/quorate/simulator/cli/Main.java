@@ -2,13 +2,13 @@ package dev.quorate.simulator.cli;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.runtime.Release;
+import dev.quorate.simulatedapp.Shop;
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Shrinker;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.node.client.Application;
 import dev.quorate.simulator.steady.SimulatedDigests;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -264,9 +264,7 @@ public final class Main implements Callable<Integer> {
     }
 
     static Simulation ofApplication() {
-        return Simulation.ofApplication(Application.find()
-                .orElseThrow(() -> new IllegalStateException(
-                        "no application is on the class path: use the script bft-simulator/simulate")));
+        return Simulation.ofApplication(new Shop());
     }
 
     private void print(SeedRange range, Campaign campaign) {

@@ -104,7 +104,7 @@ final class StallsCommand implements Callable<Integer> {
             out.printf("%nSTALL: %s%n", result.finding().get());
             out.printf(
                     Locale.ROOT,
-                    "to repeat it: bft-simulator/simulate stalls --protocol %s -f %d --seeds %d..%d --attempts %d%n%n",
+                    "to repeat it: tools/simulate/simulate stalls --protocol %s -f %d --seeds %d..%d --attempts %d%n%n",
                     protocol,
                     f,
                     seed,

@@ -51,7 +51,7 @@ final class SmallWorldsTest {
         Exploration result = new Search(world, CoreFactory.PRODUCTION).run(depth);
 
         assertThat(result.counterexample().map(Counterexample::violation))
-                .as("bft-simulator/simulate explore %s --depth %d", world, depth.safety())
+                .as("tools/simulate/simulate explore %s --depth %d", world, depth.safety())
                 .isEmpty();
     }
 

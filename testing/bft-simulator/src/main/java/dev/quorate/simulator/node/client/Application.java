@@ -3,17 +3,15 @@ package dev.quorate.simulator.node.client;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Plugins;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.World;
 import java.util.List;
-import java.util.Optional;
 
 /**
- * A service, and programs that use it through production's client libraries. It is a plug-in, because those libraries depend on the
- * simulator. An instance serves one run at a time.
+ * A service, and programs that use it through production's client libraries. It is implemented elsewhere, because those libraries depend on
+ * the simulator. An instance serves one run at a time.
  */
 public interface Application {
     /** A process that shares the key and the machine of a {@link SimClient}. */
@@ -22,11 +20,6 @@ public interface Application {
 
         /** A measure of its remaining work. After the fault phase it has to fall, and reach 0. */
         int left();
-    }
-
-    /** A new instance of the one on the class path. */
-    static Optional<Application> find() {
-        return Plugins.of(Application.class).findFirst();
     }
 
     /** The newest release of the service. */

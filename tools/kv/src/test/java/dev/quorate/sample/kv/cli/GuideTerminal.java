@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Types the commands of a guide, with real values in the place of its placeholders. */
 final class GuideTerminal implements AutoCloseable {
-    static final String RECEIPT_SCRIPT = "../docs/examples/check_receipt.py";
+    static final String RECEIPT_SCRIPT = "../../docs/examples/check_receipt.py";
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern FINGERPRINT = Pattern.compile("(\\p{XDigit}{4}-){9}\\p{XDigit}{4}");
@@ -36,7 +36,7 @@ final class GuideTerminal implements AutoCloseable {
     }
 
     static List<String> blocks(String guide, String language) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("../docs/operate", guide)))
+        return BLOCK.matcher(Files.readString(Path.of("../../docs/operate", guide)))
                 .results()
                 .filter(block -> block.group(1).equals(language))
                 .map(block -> block.group(2))

@@ -71,7 +71,7 @@ class ProcessTest {
                 .containsPattern("All \\d+ keys have the value that was written last.")
                 .contains("Done after");
         if (protocol == Protocol.PBFT) {
-            String excerpt = Files.readString(Path.of("../README.md")).split("```(text\n)?", -1)[3];
+            String excerpt = Files.readString(Path.of("../../README.md")).split("```(text\n)?", -1)[3];
             assertThat(demo.out()).contains(excerpt);
         }
         assertThat(demo.exitCode()).isZero();

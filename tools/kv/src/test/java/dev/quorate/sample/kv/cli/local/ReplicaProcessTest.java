@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class ReplicaProcessTest {
     @Test
     void theScriptLeavesOutTheCollectorForTheSameOptions() throws IOException {
-        assertThat(Files.readString(Path.of("../bft-sample-kv/kv")))
+        assertThat(Files.readString(Path.of("../../bft-sample-kv/kv")))
                 .contains("chosen='" + ReplicaProcess.CHOSEN_COLLECTOR + "'");
     }
 
