@@ -67,7 +67,7 @@ is_packaged() {
 
 # Runs Maven with these arguments, and says which module it is building.
 maven() {
-  mvn -B -DfullOutput -f "$root/pom.xml" "$@" </dev/null 2>&1 | tee "$log" |
+  mvn -B -f "$root/pom.xml" "$@" </dev/null 2>&1 | tee "$log" |
     awk -v program="$program" '/^\[INFO\] Building [a-z-]+ / { print program ":   " $3 " " $NF; fflush() }' >&2 || {
     cat "$log" >&2
     fail "the build failed; its output is above, and in $log"

@@ -12,7 +12,7 @@
 
   <artifactId>benchmark</artifactId>
   <name>${project.artifactId}</name>
-  <description>JMH benchmarks, and the comparisons with etcd, PostgreSQL and other builds</description>
+  <description>The comparisons with etcd, PostgreSQL and other builds</description>
 
   <properties>
     <maven.compiler.parameters>true</maven.compiler.parameters>
@@ -50,10 +50,6 @@
       <groupId>dev.quorate</groupId>
       <artifactId>kv</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <!-- etcd's client. Its Netty is shaded, so the two systems' clients share neither a version nor compiled code. -->
     <dependency>
@@ -95,23 +91,10 @@
     <finalName>benchmarks</finalName>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifest>
-              <mainClass>org.openjdk.jmh.Main</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib/</classpathPrefix>
               <useUniqueVersions>false</useUniqueVersions>

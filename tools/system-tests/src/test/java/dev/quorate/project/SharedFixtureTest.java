@@ -75,6 +75,7 @@ class SharedFixtureTest {
                                 "OldSignaturesTest",
                                 "EditedAnswersTest",
                                 "ReceiptsTest",
+                                "ProcessTest",
                                 "ReplicaProcessTest",
                                 "TwentyChangesTest")),
                 new Rule(

@@ -20,7 +20,7 @@ import org.xml.sax.SAXException;
 
 /**
  * Summarises Surefire's reports at the end of a build: the slowest tests, missing prerequisites, and each module's counts.
- * {@code .mvn/short-output.bsh} runs this source file alone, so it may use only the JDK.
+ * {@code .ci/run} runs this source file alone, so it may use only the JDK.
  */
 public final class BuildReport {
     private static final int DEPTH_OF_REPORTS = 5;

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "compare-etcd",
         sortOptions = false,
-        subcommands = {LinksCommand.class, SiteReadsCommand.class},
+        subcommands = {LinksCommand.class, SiteReadsCommand.class, FeaturesCommand.class, SignersCommand.class},
         description = {
             "Compare durable writes or reads in the sample store and in etcd, with and without TLS. Takes about three minutes for each protocol, and a minute and a half for each further kind of call.",
             "Starts three clusters on 127.0.0.1 that each tolerate one fault, and loads them in random turns. Their stores are in TMPDIR, and are removed at the end.",

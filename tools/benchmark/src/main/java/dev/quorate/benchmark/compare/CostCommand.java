@@ -154,7 +154,8 @@ public final class CostCommand implements Callable<Integer> {
     private Map<Load, Lockstep.Rounds> measure(Workspace workspace, List<Load> loads, Progress progress)
             throws IOException, InterruptedException {
         Path checkout = Path.of(System.getProperty("quorate.checkout", "")).toAbsolutePath();
-        List<Build> builds = List.of(Build.of("this checkout", checkout), Build.find(other, checkout, workspace));
+        Build theirs = Build.find(other, checkout, workspace);
+        List<Build> builds = List.of(Build.of("this checkout", checkout), theirs);
         for (Build build : builds) {
             progress.say("building " + build.name() + " if necessary");
             build.update(workspace);

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Shows that every invariant can fail. All faults are compiled into one copy of the production code, each behind a switch.
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Some checks on stripes and fetched batches have no entry, because a second check hides their removal or no seed would notice
  * it. Step tests cover those.
  */
+@Execution(ExecutionMode.SAME_THREAD)
 final class PlantedFaultsTest {
     private static final List<PlantedFault> FAULTS = PlantedFault.all();
     private static final String CLASS_PATH = System.getProperty("java.class.path");

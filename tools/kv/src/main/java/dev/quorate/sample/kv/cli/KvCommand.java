@@ -12,7 +12,6 @@ import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
-import dev.quorate.sample.kv.cli.soak.SoakCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -69,8 +68,7 @@ final class KvCommand extends KvProgram implements Runnable {
                             ShellCommand.class,
                             KvGatewayCommand.class,
                             BenchCommand.class,
-                            WorkloadCommand.class,
-                            SoakCommand.class))
+                            WorkloadCommand.class))
             .flatMap(commands -> commands)
             .toList();
 
@@ -81,7 +79,7 @@ final class KvCommand extends KvProgram implements Runnable {
                                     "Use the store", "put", "get", "delete", "cas", "scan", "watch", "size", "shell")),
                     CommandGroups.OF_OPERATORS,
                     List.of(
-                            new Group("Measure and test", "bench", "workload", "soak"),
+                            new Group("Measure and test", "bench", "workload"),
                             new Group("Convert a store from an earlier release", "migrate")))
             .flatMap(List::stream)
             .toList();

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark;
+package dev.quorate.benchmark.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,17 +12,20 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The programs that docs/reference/benchmarks.md names, at the smallest size. */
+/** The commands that docs/reference/benchmarks.md names, at the smallest size. */
 @Tag("long")
 @Isolated
-class FiguresTest {
+class TurnsTest {
     @TempDir
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(classes = {GatewayFigures.class, FirmFigures.class, SignerFigures.class})
-    void aComparisonEndsWithItsRatio(Class<?> program) throws Exception {
-        Process run = Programs.java(program, List.of("-Dtimers=10000"), directory.toString(), "1", "1")
+    @ValueSource(strings = {"features --timers=10000", "signers"})
+    void aComparisonEndsWithItsRatio(String command) throws Exception {
+        Process run = Programs.java(
+                        CompareCommand.class,
+                        List.of("-Djava.io.tmpdir=" + directory),
+                        (command + " --rounds=1 --seconds=1").split(" "))
                 .redirectErrorStream(true)
                 .start();
         String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,6 +1,5 @@
-package dev.quorate.benchmark;
+package dev.quorate.benchmark.compare;
 
-import dev.quorate.benchmark.compare.Ratio;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
@@ -11,13 +10,14 @@ import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.crypto.Scratch;
 import dev.quorate.monitor.ReplicaEndpoint;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.cli.local.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,16 +28,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Option;
 
 /** Compares two ways to call a service: many threads call in one way, then in the other, again and again. Closing it stops the clusters. */
 final class Turns implements AutoCloseable {
     static final int CALLERS = 64;
 
-    /** The programs write values of this size to so many keys. */
+    /** The commands write values of this size to so many keys. */
     static final int VALUE_BYTES = 100;
 
     static final int KEYS = 8192;
@@ -53,28 +53,22 @@ final class Turns implements AutoCloseable {
         void applyTo(ClusterFolder folder) throws IOException;
     }
 
-    private final Path directory;
-    private final int seconds;
-    private final int rounds;
     private final Deque<Closeable> open = new ArrayDeque<>();
 
-    private Turns(Path directory, int seconds, int rounds) {
-        this.directory = directory;
-        this.seconds = seconds;
-        this.rounds = rounds;
-    }
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "Turns for each way (default: ${DEFAULT-VALUE}).")
+    private int rounds;
 
-    /** Reads {@code DIRECTORY [SECONDS [ROUNDS]]}, or ends the process. */
-    static Turns of(Class<?> program, String[] args) {
-        if (args.length < 1 || args.length > 3) {
-            System.err.println("usage: " + program.getSimpleName() + " DIRECTORY [SECONDS [ROUNDS]]");
-            System.exit(2);
-        }
-        return new Turns(
-                Path.of(args[0]),
-                args.length > 1 ? Integer.parseInt(args[1]) : 20,
-                args.length > 2 ? Integer.parseInt(args[2]) : 5);
-    }
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "5",
+            converter = Seconds.class,
+            description = "The length of a turn (default: ${DEFAULT-VALUE}).")
+    private Duration turn;
 
     static long anyKey() {
         return ThreadLocalRandom.current().nextLong(KEYS);
@@ -97,7 +91,7 @@ final class Turns implements AutoCloseable {
     }
 
     ClusterFolder start(Supplier<ReplicatedService> service, Preparation preparation, int clients) throws IOException {
-        Scratch scratch = Scratch.in(Files.createDirectories(directory), "figures-cluster", "");
+        Scratch scratch = Scratch.temporary("compare-quorate-");
         closeLater(scratch);
         ClusterFolder folder = ClusterFolder.create(
                 scratch.path(),
@@ -134,6 +128,7 @@ final class Turns implements AutoCloseable {
 
     /** After a round of warm-up, prints both rates of each round, and the ratio of their means. */
     void compare(int callers, String baseName, Caller base, String otherName, Caller other) throws Exception {
+        CliException.requireRange("--rounds", rounds, 1, 1000);
         List<Double> baseRates = new ArrayList<>();
         List<Double> otherRates = new ArrayList<>();
         for (int round = 0; round <= rounds; round++) {
@@ -168,7 +163,7 @@ final class Turns implements AutoCloseable {
     private double rate(int callers, Caller caller) throws Exception {
         try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
             long start = System.nanoTime();
-            long end = start + TimeUnit.SECONDS.toNanos(seconds);
+            long end = start + turn.toNanos();
             List<Callable<Long>> work = IntStream.range(0, callers)
                     .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
                     .toList();
@@ -181,7 +176,7 @@ final class Turns implements AutoCloseable {
     }
 
     /** Free addresses on the loopback interface. */
-    static List<String> addresses(int count) {
+    private static List<String> addresses(int count) {
         return FreePorts.find(count).stream().map(port -> "127.0.0.1:" + port).toList();
     }
 

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark;
+package dev.quorate.benchmark.compare;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
@@ -17,33 +17,41 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.StreamSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
-/**
- * Compares external keys with key files, for the sample store's writes: {@code SignerFigures DIRECTORY [SECONDS
- * [ROUNDS]]}. Each replica and the client have their own signer: first an {@code ssh-agent} from the path, then a {@link DelayedCustodian}.
- */
-public final class SignerFigures {
-    private SignerFigures() {}
+/** {@code compare-etcd signers}. Each replica and the client have their own {@code ssh-agent}, or {@link DelayedCustodian}. */
+@Command(
+        name = "signers",
+        sortOptions = false,
+        description =
+                "Compare external keys with key files, for the sample store's writes. Needs ssh-agent, but no etcd.")
+final class SignersCommand implements Callable<Integer> {
+    @Mixin
+    private final Turns turns = new Turns();
 
     private interface KeySource {
         /** Returns the reference of a key that replaces this file's. */
         String newKey(Path file) throws IOException;
     }
 
-    public static void main(String[] args) throws Exception {
-        try (Turns turns = Turns.of(SignerFigures.class, args)) {
-            Turns.Caller files = start(turns, folder -> {});
-            Turns.Caller agents = start(turns, folder -> replaceKeys(folder, file -> startAgent(turns)));
-            Turns.Caller delayed = start(turns, folder -> replaceKeys(folder, file -> "delayed:" + file));
+    @Override
+    public Integer call() throws Exception {
+        try (turns) {
+            Turns.Caller files = start(folder -> {});
+            Turns.Caller agents = start(folder -> replaceKeys(folder, file -> startAgent()));
+            Turns.Caller delayed = start(folder -> replaceKeys(folder, file -> "delayed:" + file));
             for (int callers : List.of(Turns.CALLERS, 1)) {
                 turns.compare(callers, "files", files, "10 ms", delayed);
                 turns.compare(callers, "files", files, "agent", agents);
             }
         }
+        return 0;
     }
 
-    private static Turns.Caller start(Turns turns, Turns.Preparation keys) throws IOException {
+    private Turns.Caller start(Turns.Preparation keys) throws IOException {
         ClusterFolder cluster = turns.start(() -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES), keys, 1);
         KvClient store = new KvClient(turns.connect(cluster, 0));
         return Turns.repeating(
@@ -71,7 +79,7 @@ public final class SignerFigures {
     }
 
     /** The agent ends with its shell, which ends with its input. */
-    private static String startAgent(Turns turns) throws IOException {
+    private String startAgent() throws IOException {
         Scratch scratch = Scratch.in(Path.of(System.getProperty("java.io.tmpdir")), "agent", "");
         turns.closeLater(scratch);
         Path socket = scratch.path().resolve("socket").toAbsolutePath();

@@ -1,4 +1,4 @@
-package dev.quorate.benchmark;
+package dev.quorate.benchmark.compare;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.receipt.Receipt;
@@ -12,16 +12,29 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/**
- * Measures what receipts, the journal and timers cost, in turns with a cluster that has none: {@code FirmFigures DIRECTORY [SECONDS
- * [ROUNDS]]}. One client has 64 puts of 100 bytes in flight. {@code -Dtimers} says how many timers wait. A tenth as many become due at once.
- */
-public final class FirmFigures {
-    private static final int TIMERS = Integer.getInteger("timers", 1_000_000);
+/** {@code compare-etcd features}. One client has 64 puts of 100 bytes in flight. */
+@Command(
+        name = "features",
+        sortOptions = false,
+        description =
+                "Measure what receipts, the journal and timers cost, in turns with a cluster that has none. Needs no etcd.")
+final class FeaturesCommand implements Callable<Integer> {
     private static final int SET_AT_ONCE = 1000;
 
-    private FirmFigures() {}
+    @Mixin
+    private final Turns turns = new Turns();
+
+    @Option(
+            names = "--timers",
+            paramLabel = "N",
+            defaultValue = "200000",
+            description = "How many timers wait. A tenth as many become due at once (default: ${DEFAULT-VALUE}).")
+    private int timers;
 
     /** The service. */
     public interface Values {
@@ -50,25 +63,27 @@ public final class FirmFigures {
         }
     }
 
-    public static void main(String[] args) throws Exception {
-        try (Turns turns = Turns.of(FirmFigures.class, args)) {
-            BftClient client = start(turns, false);
+    @Override
+    public Integer call() throws Exception {
+        try (turns) {
+            BftClient client = start(false);
             Turns.Caller plain = puts(client);
-            turns.compare(Turns.CALLERS, "plain", plain, "journal", puts(start(turns, true)));
+            turns.compare(Turns.CALLERS, "plain", plain, "journal", puts(start(true)));
             // With one caller, the ratio of the rates is the inverse ratio of the latencies.
             turns.compare(1, "receipt", puts(Receipt.collecting(client, receipt -> {})), "plain", plain);
 
-            BftClient withTimers = start(turns, false);
+            BftClient withTimers = start(false);
             Values values = ObjectClient.of(Values.class, withTimers);
             Instant began = Instant.now();
-            setTimers(values, 0, TIMERS, began.plus(Duration.ofDays(1)));
+            setTimers(values, 0, timers, began.plus(Duration.ofDays(1)));
             Duration setting = Duration.between(began, Instant.now());
             turns.compare(Turns.CALLERS, "plain", plain, "timers", puts(withTimers));
             fireAtOnce(values, Instant.now().plus(setting.dividedBy(3)).plusSeconds(1));
         }
+        return 0;
     }
 
-    private static BftClient start(Turns turns, boolean hasJournal) throws IOException {
+    private BftClient start(boolean hasJournal) throws IOException {
         return turns.connect(turns.start(() -> service(hasJournal), 1), 0);
     }
 
@@ -96,9 +111,9 @@ public final class FirmFigures {
     }
 
     /** One caller keeps calling while the timers fire. */
-    private static void fireAtOnce(Values values, Instant deadline) throws InterruptedException {
+    private void fireAtOnce(Values values, Instant deadline) throws InterruptedException {
         long others = put(values);
-        setTimers(values, others, TIMERS / 10, deadline);
+        setTimers(values, others, timers / 10, deadline);
         long due = put(values) - others;
         Thread.sleep(Duration.between(Instant.now(), deadline));
         LongSummaryStatistics nanos = new LongSummaryStatistics();

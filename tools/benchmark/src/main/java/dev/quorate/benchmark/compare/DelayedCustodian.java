@@ -1,4 +1,4 @@
-package dev.quorate.benchmark;
+package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
