@@ -1,9 +1,11 @@
 package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.config.CardText;
+import dev.quorate.core.config.SignedCard;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.PublicKey;
+import dev.quorate.crypto.hash.Prehash;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;

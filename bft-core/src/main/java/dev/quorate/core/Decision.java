@@ -1,5 +1,7 @@
 package dev.quorate.core;
 
+import dev.quorate.core.config.CanonicalText;
+import dev.quorate.core.config.NextConfigurations;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.quorate.core;
 
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 

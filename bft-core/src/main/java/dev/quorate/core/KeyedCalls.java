@@ -1,5 +1,9 @@
 package dev.quorate.core;
 
+import dev.quorate.core.keyed.KeptOutcome;
+import dev.quorate.core.keyed.KeptOutcomes;
+import dev.quorate.core.keyed.KeyedFormat;
+import dev.quorate.core.keyed.OutcomeFormat;
 import dev.quorate.core.map.Totals;
 import dev.quorate.core.message.Origin;
 import dev.quorate.core.message.Result;

@@ -1,17 +1,18 @@
 package dev.quorate.core;
 
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.config.SignedCard;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.ExternalKey;
-import dev.quorate.crypto.FolderAttempt;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
-import dev.quorate.crypto.Scratch;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignerException;
+import dev.quorate.crypto.files.FolderAttempt;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigEnrolment;
 import dev.quorate.usig.UsigIdentity;

@@ -2,14 +2,15 @@ package dev.quorate.core;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.folder.FolderFiles;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DurableWrite;
-import dev.quorate.crypto.FolderAttempt;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.files.DurableWrite;
+import dev.quorate.crypto.files.FolderAttempt;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -45,7 +46,7 @@ final class RestoredFolder {
                     Files.newDirectoryStream(old.get().path(), names)) {
                 for (Path file : files) {
                     PrivateKey key = Identity.load(file).key();
-                    oldKeys.put(ClusterFolder.publicKey(scheme, key), key);
+                    oldKeys.put(FolderFiles.publicKey(scheme, key), key);
                 }
             }
         }

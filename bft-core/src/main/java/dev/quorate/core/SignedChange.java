@@ -1,14 +1,18 @@
 package dev.quorate.core;
 
+import dev.quorate.core.config.CanonicalText;
+import dev.quorate.core.config.ChangeText;
+import dev.quorate.core.config.ConfigurationSize;
+import dev.quorate.core.config.NextConfigurations;
 import dev.quorate.core.proof.Excerpt;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.Prehash;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.hash.Prehash;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

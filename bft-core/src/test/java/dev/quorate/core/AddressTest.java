@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.quorate.core.config.ChangeText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

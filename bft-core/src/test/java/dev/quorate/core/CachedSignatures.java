@@ -2,13 +2,13 @@ package dev.quorate.core;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.plugin.Ed25519Accelerator;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;

@@ -4,6 +4,7 @@ import static dev.quorate.core.message.Result.NO_WRITES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.keyed.KeyedFormat;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;

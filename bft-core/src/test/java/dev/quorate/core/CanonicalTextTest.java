@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.config.CanonicalText;
 import dev.quorate.core.receipt.Recoveries;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

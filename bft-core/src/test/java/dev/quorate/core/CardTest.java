@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.config.CardText;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;

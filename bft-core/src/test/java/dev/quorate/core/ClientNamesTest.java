@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.config.ChangeText;
+import dev.quorate.core.restore.RestoredConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
+import dev.quorate.core.config.ClusterConfigYaml;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

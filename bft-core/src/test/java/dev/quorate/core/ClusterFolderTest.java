@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterFolder.Choices;
+import dev.quorate.core.folder.FolderFiles;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.ClusterConfig.ClientInfo;
+import dev.quorate.core.config.ConfigurationSize;
+import dev.quorate.core.folder.FolderFiles;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ class ConfigurationSizeTest {
     private Path directory;
 
     private static PublicKey newKey() {
-        return ClusterFolder.publicKey(SCHEME, SCHEME.generate(RANDOM));
+        return FolderFiles.publicKey(SCHEME, SCHEME.generate(RANDOM));
     }
 
     private static ClusterConfig withClients(int count) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.MapChanges.Change;
+import dev.quorate.core.keyed.KeyedFormat;
+import dev.quorate.core.keyed.OutcomeFormat;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.service.ServiceRunner;

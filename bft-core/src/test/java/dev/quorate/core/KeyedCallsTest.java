@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.keyed.KeyedFormat;
+import dev.quorate.core.keyed.OutcomeFormat;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.time.Duration;

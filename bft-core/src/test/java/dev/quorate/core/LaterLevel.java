@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.config.CanonicalText;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.wire.Verified;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.Card.Role;
+import dev.quorate.core.config.CardText;
+import dev.quorate.core.config.SignedCard;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigIdentity;
 import java.util.List;

@@ -3,6 +3,8 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.config.CanonicalText;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.core.receipt.Recoveries;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.config.ClusterConfigYaml;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigIdentity;
 import java.util.ArrayList;

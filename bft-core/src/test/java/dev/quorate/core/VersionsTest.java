@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;

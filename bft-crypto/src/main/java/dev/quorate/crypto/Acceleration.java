@@ -1,5 +1,8 @@
 package dev.quorate.crypto;
 
+import dev.quorate.crypto.plugin.Ed25519Accelerator;
+import dev.quorate.crypto.plugin.Plugins;
+import dev.quorate.crypto.threads.Schedulers;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;

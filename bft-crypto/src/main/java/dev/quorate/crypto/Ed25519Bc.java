@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import dev.quorate.crypto.custody.ExternalSigner;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.Map;

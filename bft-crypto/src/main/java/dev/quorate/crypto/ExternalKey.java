@@ -1,5 +1,7 @@
 package dev.quorate.crypto;
 
+import dev.quorate.crypto.custody.Custody;
+import dev.quorate.crypto.custody.ExternalSigner;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -75,8 +77,12 @@ public record ExternalKey(String reference, Bytes publicKey, Duration timeout) {
                 : parse(new String(key.encoded().unsafeArray(), StandardCharsets.UTF_8));
     }
 
-    /** Returns empty for a key file of another kind, and throws an {@link IllegalArgumentException} for a damaged one. */
-    static Optional<ExternalKey> parse(String text) {
+    /**
+     * Parses a key file. Returns empty for another kind of key, and throws an {@link IllegalArgumentException} for a damaged one.
+     *
+     * @since 3.0
+     */
+    public static Optional<ExternalKey> parse(String text) {
         Matcher fields = TEXT.matcher(text.strip());
         if (fields.matches()) {
             return Optional.of(new ExternalKey(
@@ -95,7 +101,7 @@ public record ExternalKey(String reference, Bytes publicKey, Duration timeout) {
                 + timeout.toMillis() + "\n";
     }
 
-    /** Returns the form that {@link KeyFiles} and identities take. */
+    /** Returns the form that key files and identities take. */
     public PrivateKey asPrivateKey() {
         return new PrivateKey(SignatureScheme.DEFAULT, Bytes.wrap(toText().getBytes(StandardCharsets.UTF_8)));
     }

@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import dev.quorate.crypto.plugin.Plugins;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

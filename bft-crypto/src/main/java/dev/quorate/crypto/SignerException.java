@@ -4,7 +4,12 @@ package dev.quorate.crypto;
 public final class SignerException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    SignerException(String reference, String problem, Throwable cause) {
+    /**
+     * Names the key by its reference.
+     *
+     * @since 3.0
+     */
+    public SignerException(String reference, String problem, Throwable cause) {
         super("the external key " + reference + " cannot sign: " + problem, cause);
     }
 }

@@ -3,6 +3,8 @@ package dev.quorate.crypto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.crypto.custody.ExternalSigner;
+import dev.quorate.crypto.files.KeyFiles;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;

@@ -2,6 +2,7 @@ package dev.quorate.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.crypto.plugin.Plugins;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;

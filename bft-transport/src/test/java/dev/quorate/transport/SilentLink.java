@@ -1,6 +1,6 @@
 package dev.quorate.transport;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.quorate.usig;
 
-import dev.quorate.crypto.Plugins;
+import dev.quorate.crypto.plugin.Plugins;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

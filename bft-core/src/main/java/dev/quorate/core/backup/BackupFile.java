@@ -1,8 +1,8 @@
 package dev.quorate.core.backup;
 
 import dev.quorate.core.Backup;
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.Scratch;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

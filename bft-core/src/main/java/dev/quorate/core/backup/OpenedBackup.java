@@ -6,7 +6,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.StoreOwner;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

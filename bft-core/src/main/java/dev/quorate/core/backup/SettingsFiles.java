@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DurableWrite;
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.DurableWrite;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

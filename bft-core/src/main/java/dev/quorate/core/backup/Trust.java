@@ -9,7 +9,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.proof.Evidence;
 import dev.quorate.core.runtime.EpochFile;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

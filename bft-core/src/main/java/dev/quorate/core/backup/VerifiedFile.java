@@ -7,7 +7,7 @@ import dev.quorate.core.map.MapLoader;
 import dev.quorate.core.map.NodeId;
 import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.smr.state.StateImage;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.UserFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

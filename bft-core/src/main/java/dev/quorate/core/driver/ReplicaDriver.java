@@ -5,7 +5,7 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.runtime.ReplicaLifecycle;
 import dev.quorate.core.runtime.ReplicaObserver;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.custody.ExternalSigner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

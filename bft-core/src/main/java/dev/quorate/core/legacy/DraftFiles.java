@@ -2,7 +2,7 @@ package dev.quorate.core.legacy;
 
 import dev.quorate.core.storage.ReplicaStore;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

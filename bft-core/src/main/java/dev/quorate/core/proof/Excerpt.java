@@ -9,7 +9,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.crypto.PublicKey;
-import dev.quorate.crypto.Sha256Suffix;
+import dev.quorate.crypto.hash.Sha256Suffix;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

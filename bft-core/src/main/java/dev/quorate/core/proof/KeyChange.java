@@ -8,7 +8,7 @@ import dev.quorate.core.message.Renewal;
 import dev.quorate.core.wire.EpochEndVote;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.Sha256Suffix;
+import dev.quorate.crypto.hash.Sha256Suffix;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.proof.KeyChange;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.UserFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.client.Failures;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

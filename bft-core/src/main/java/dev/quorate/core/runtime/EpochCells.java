@@ -1,11 +1,11 @@
 package dev.quorate.core.runtime;
 
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.core.storage.LogEntry;

@@ -10,7 +10,7 @@ import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.wire.Drafts;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;

@@ -5,7 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Replica;
-import dev.quorate.crypto.Plugins;
+import dev.quorate.crypto.plugin.Plugins;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.quorate.core.service;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
-import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.files.DurableWrite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import dev.quorate.core.storage.ChangeLog.Head;
 import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.core.storage.disk.DiskFile;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
-import dev.quorate.crypto.Plugins;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.plugin.Plugins;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;

@@ -4,7 +4,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.core.storage.disk.DirectoryDisk;
 import dev.quorate.core.storage.disk.Disk;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package dev.quorate.core.storage;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.core.storage.disk.Disk;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

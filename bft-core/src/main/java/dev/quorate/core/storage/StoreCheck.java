@@ -2,7 +2,7 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.storage.Finding.Category;
 import dev.quorate.core.storage.disk.Disk;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

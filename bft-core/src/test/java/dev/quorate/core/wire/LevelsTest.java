@@ -57,7 +57,7 @@ import dev.quorate.core.timer.MapTimers;
 import dev.quorate.core.timer.Timer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.Prehash;
+import dev.quorate.crypto.hash.Prehash;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

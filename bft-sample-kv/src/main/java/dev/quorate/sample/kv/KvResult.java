@@ -1,6 +1,8 @@
 package dev.quorate.sample.kv;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.sample.kv.format.KvLimits;
+import dev.quorate.sample.kv.format.KvOperation;
 import java.util.List;
 import java.util.Optional;
 

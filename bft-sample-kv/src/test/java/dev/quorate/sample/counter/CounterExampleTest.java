@@ -2,7 +2,7 @@ package dev.quorate.sample.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Entry;
+import dev.quorate.sample.kv.format.KvOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,24 +2,25 @@ package dev.quorate.sample.kv;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvResult.Entry;
+import dev.quorate.sample.kv.format.KvOperation;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /** Operations and results of all kinds. */
-final class Samples {
+public final class Samples {
     private Samples() {}
 
-    static Arbitrary<Bytes> bytes(int maxLength) {
+    public static Arbitrary<Bytes> bytes(int maxLength) {
         return Arbitraries.bytes().array(byte[].class).ofMaxSize(maxLength).map(Bytes::copyOf);
     }
 
     /** So few keys that operations meet each other's traces, and some with a sign bit: their order is unsigned. */
-    static Arbitrary<Bytes> fewKeys() {
+    public static Arbitrary<Bytes> fewKeys() {
         return Arbitraries.of("", "00", "01", "0100", "7f", "80", "80ff", "ff").map(Bytes::fromHex);
     }
 
-    static Arbitrary<KvOperation> operations(Arbitrary<Bytes> keys, Arbitrary<Bytes> values) {
+    public static Arbitrary<KvOperation> operations(Arbitrary<Bytes> keys, Arbitrary<Bytes> values) {
         return Arbitraries.oneOf(
                 Combinators.combine(keys, values).as(KvOperation.Put::new),
                 keys.map(KvOperation.Get::new),
@@ -33,7 +34,7 @@ final class Samples {
                         .as(KvOperation.Noop::new));
     }
 
-    static Arbitrary<KvResult> results() {
+    public static Arbitrary<KvResult> results() {
         Arbitrary<Entry> entries = Combinators.combine(bytes(10), bytes(10)).as(Entry::new);
         Arbitrary<Boolean> booleans = Arbitraries.of(true, false);
         return Arbitraries.oneOf(

@@ -1,7 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.RejectionReason;
-import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.custody.ExternalSigner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,6 +1,7 @@
 package dev.quorate.transport.channel;
 
 import dev.quorate.core.service.LogText;
+import dev.quorate.transport.thread.LogThrottle;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

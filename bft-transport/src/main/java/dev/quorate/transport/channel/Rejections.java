@@ -7,6 +7,7 @@ import dev.quorate.core.runtime.ReplicaNames;
 import dev.quorate.core.service.LogText;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
+import dev.quorate.transport.thread.LogThrottle;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.quorate.transport.channel;
 
-import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.custody.ExternalSigner;
 import java.io.ByteArrayOutputStream;
 import java.security.InvalidKeyException;
 import java.security.InvalidParameterException;

@@ -8,7 +8,7 @@ import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.Identities;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.KeyCertificate;
-import dev.quorate.transport.channel.LogThrottle;
+import dev.quorate.transport.thread.LogThrottle;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,8 +2,8 @@ package dev.quorate.transport.client;
 
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.client.Failures;
-import dev.quorate.transport.channel.LogThrottle;
 import dev.quorate.transport.thread.EventLoops;
+import dev.quorate.transport.thread.LogThrottle;
 import dev.quorate.transport.thread.Ticker;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;

@@ -6,7 +6,7 @@ import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Identity;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.ExternalKey;
-import dev.quorate.crypto.ExternalSigner;
+import dev.quorate.crypto.custody.ExternalSigner;
 import dev.quorate.transport.channel.ChannelSecurity;
 import dev.quorate.transport.channel.ChannelSetup;
 import dev.quorate.transport.channel.Connection;

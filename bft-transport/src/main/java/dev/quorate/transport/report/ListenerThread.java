@@ -2,7 +2,7 @@ package dev.quorate.transport.report;
 
 import dev.quorate.core.ReplicaListener;
 import dev.quorate.core.service.LogText;
-import dev.quorate.transport.channel.LogThrottle;
+import dev.quorate.transport.thread.LogThrottle;
 import dev.quorate.transport.thread.Waiter;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,6 +1,5 @@
 package dev.quorate.transport.thread;
 
-import dev.quorate.transport.channel.LogThrottle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,6 +2,7 @@ package dev.quorate.transport.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.transport.thread.LogThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

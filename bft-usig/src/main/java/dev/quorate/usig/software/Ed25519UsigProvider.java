@@ -1,12 +1,12 @@
 package dev.quorate.usig.software;
 
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.files.KeyFiles;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;

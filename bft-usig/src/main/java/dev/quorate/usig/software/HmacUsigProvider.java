@@ -2,7 +2,7 @@ package dev.quorate.usig.software;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.UsigContext;
 import dev.quorate.usig.UsigIdentity;

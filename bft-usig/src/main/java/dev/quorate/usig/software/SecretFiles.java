@@ -1,7 +1,7 @@
 package dev.quorate.usig.software;
 
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigStateException.Reason;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.quorate.usig.software;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DirectoryLock;
-import dev.quorate.crypto.HeldFile;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.HeldFile;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;

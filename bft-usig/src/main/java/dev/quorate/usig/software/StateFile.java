@@ -1,6 +1,6 @@
 package dev.quorate.usig.software;
 
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.UsigStateException;
 import dev.quorate.usig.UsigStateException.Reason;
 import java.io.Closeable;

@@ -1,7 +1,7 @@
 package dev.quorate.usig.software;
 
-import dev.quorate.crypto.DirectoryLock;
-import dev.quorate.crypto.HeldFile;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.HeldFile;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 

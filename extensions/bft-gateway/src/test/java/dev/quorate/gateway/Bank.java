@@ -3,6 +3,7 @@ package dev.quorate.gateway;
 import dev.quorate.core.CallRules;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.LocalClient;
+import dev.quorate.objects.LocalEffectsOnly;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.StoredMap;
@@ -73,7 +74,8 @@ public interface Bank {
         @Override
         public long transfer(Transfer transfer) throws DeniedException {
             if (lies != null) {
-                return bookings.add(new Transfer("liar", "liar", 1)) + lies.incrementAndGet();
+                countLie();
+                return bookings.add(new Transfer("liar", "liar", 1)) + 1;
             }
             balances.merge(transfer.to(), transfer.cents(), Math::addExact);
             long left = balances.merge(transfer.from(), -transfer.cents(), Math::addExact);
@@ -82,6 +84,11 @@ public interface Bank {
             }
             turnover.merge(new Pair(transfer.from(), transfer.to()), transfer.cents(), Math::addExact);
             return bookings.add(transfer);
+        }
+
+        @LocalEffectsOnly
+        private void countLie() {
+            lies.incrementAndGet();
         }
 
         @Override

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
-import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.operator.OperatorCommand;
@@ -138,7 +138,7 @@ class GatewayProcessTest {
             assertThat(log()).contains("Hall was compiled without -parameters");
             cluster.stop(0);
             String first = token();
-            Files.writeString(dir.resolve("data/gateway.token"), "a".repeat(32));
+            Files.writeString(dir.resolve("data/gateway.token"), "7d1e94c0b83a5f62e09b47d1c6a3f852");
             Patience.eventually()
                     .until(() -> status("GET /ready", "") == 503 && status("GET /openapi.json", first) == 401);
             assertThat(status("GET /openapi.json", token())).isEqualTo(200);

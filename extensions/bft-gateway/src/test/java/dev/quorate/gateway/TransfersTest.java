@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.gateway.json.Json;
-import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.BufferedReader;

@@ -1,7 +1,6 @@
 package dev.quorate.monitor;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterHealth;
@@ -11,6 +10,7 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.monitor.Dashboard.Action;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.quorate.core.service.LogText;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.Plugins;
+import dev.quorate.crypto.plugin.Plugins;
 import dev.quorate.objects.hosting.JournalRecorder;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.store.CallInputs;

@@ -24,7 +24,7 @@ import dev.quorate.core.timer.TimerSource;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.core.wrapper.ServiceWrapper;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.objects.local.LocalHost;
 import dev.quorate.objects.local.ProgressLog;
 import java.io.IOException;

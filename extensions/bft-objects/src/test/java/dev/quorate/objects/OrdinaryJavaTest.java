@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.Limits;
+import dev.quorate.objects.call.RemoteMethod;
 import dev.quorate.objects.call.Signature;
 import dev.quorate.simulator.fault.Feature;
 import java.nio.charset.StandardCharsets;

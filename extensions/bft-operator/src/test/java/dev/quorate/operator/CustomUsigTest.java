@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;

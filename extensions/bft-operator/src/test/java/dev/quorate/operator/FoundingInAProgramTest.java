@@ -14,7 +14,7 @@ import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;

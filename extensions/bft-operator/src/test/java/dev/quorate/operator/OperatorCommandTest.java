@@ -7,7 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.testing.Patience;

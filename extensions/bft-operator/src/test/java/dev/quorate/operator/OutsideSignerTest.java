@@ -13,7 +13,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

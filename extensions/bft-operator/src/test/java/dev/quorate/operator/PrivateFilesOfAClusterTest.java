@@ -11,7 +11,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Party;
 import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.testing.Patience;

@@ -8,7 +8,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.runtime.ControlledReplica;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

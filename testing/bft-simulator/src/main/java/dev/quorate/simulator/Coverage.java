@@ -2,8 +2,8 @@ package dev.quorate.simulator;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.simulator.check.Judgements;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Judgements;
+import dev.quorate.simulator.observation.Situation;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -2,13 +2,13 @@ package dev.quorate.simulator;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.simulator.check.ClusterView;
-import dev.quorate.simulator.check.Exemption;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.FaultInjector;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.SimClient;
+import dev.quorate.simulator.observation.Exemption;
+import dev.quorate.simulator.observation.Violation;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

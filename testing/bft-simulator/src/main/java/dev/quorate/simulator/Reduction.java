@@ -1,6 +1,5 @@
 package dev.quorate.simulator;
 
-import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.client.ClientPlan;
@@ -91,23 +90,6 @@ public record Reduction(
                 replica.kinds().stream()
                         .filter(kind -> kept.contains(replica.id().value() + ":" + kind))
                         .toList());
-    }
-
-    /** The behaviours of a plan, named as {@link #behaviours} names them. */
-    static Set<String> behavioursOf(RunPlan plan) {
-        Set<String> names = new TreeSet<>();
-        for (FaultyReplica replica : plan.faulty()) {
-            if (replica.nature() == FaultyReplica.Nature.TWINS) {
-                names.add(replica.id().value() + ":TWINS");
-            }
-            replica.kinds().forEach(kind -> names.add(replica.id().value() + ":" + kind));
-        }
-        return names;
-    }
-
-    /** The indexes of the faults of a plan. */
-    static Set<Integer> faultsOf(RunPlan plan) {
-        return plan.faults().stream().map(Fault::index).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** As options of the command line, each with a space before it. */

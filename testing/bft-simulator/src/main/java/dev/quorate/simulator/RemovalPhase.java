@@ -4,12 +4,12 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.driver.ReplicaDriver;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.node.Places;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Places;
+import dev.quorate.simulator.observation.Violation;
 import java.time.Duration;
 import java.util.Optional;
 

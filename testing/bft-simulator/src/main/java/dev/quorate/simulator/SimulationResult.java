@@ -1,9 +1,9 @@
 package dev.quorate.simulator;
 
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.kernel.Seed;
+import dev.quorate.simulator.observation.Violation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

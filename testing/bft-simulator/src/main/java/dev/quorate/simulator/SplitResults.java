@@ -4,7 +4,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.quorate.simulator;
 
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.observation.Violation;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;

@@ -3,10 +3,10 @@ package dev.quorate.simulator;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.function.BooleanSupplier;
 
 /** Follows the earliest deadline of the service, and demands that timers fire although no correct client calls any more. */

@@ -12,7 +12,7 @@ import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.node.client.ClientPlan;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

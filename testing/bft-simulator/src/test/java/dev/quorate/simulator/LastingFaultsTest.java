@@ -3,7 +3,7 @@ package dev.quorate.simulator;
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;

@@ -8,7 +8,7 @@ import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import java.util.EnumSet;
 import java.util.concurrent.TimeUnit;

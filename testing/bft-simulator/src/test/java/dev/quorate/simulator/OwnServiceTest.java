@@ -11,7 +11,7 @@ import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.RunPlan;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

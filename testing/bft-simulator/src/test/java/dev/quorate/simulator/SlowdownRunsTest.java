@@ -12,7 +12,7 @@ import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

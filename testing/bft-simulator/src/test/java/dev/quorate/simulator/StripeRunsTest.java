@@ -6,7 +6,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.simulator.broken.BrokenCores;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,7 +12,7 @@ import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package com.example.card;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.DirectoryLock;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.files.DirectoryLock;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.UniqueIdentifier;

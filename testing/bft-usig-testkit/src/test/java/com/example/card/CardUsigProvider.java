@@ -1,12 +1,12 @@
 package com.example.card;
 
-import dev.quorate.crypto.DirectoryLock;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.CertifiedBytes;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;

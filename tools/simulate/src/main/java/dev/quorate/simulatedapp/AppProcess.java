@@ -6,12 +6,12 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.tools.Lease;
 import dev.quorate.objects.tools.Toolbox;
 import dev.quorate.objects.tools.host.Waiter;
-import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.node.client.Application;
+import dev.quorate.simulator.node.client.Guest;
 import dev.quorate.simulator.node.client.SessionRun;
 import dev.quorate.simulator.node.client.SimClient;
+import dev.quorate.simulator.observation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One process of the application: its threads, its client and its Toolbox, all on virtual time. */
-final class AppProcess implements Application.Guest, Waiter {
+final class AppProcess implements Guest, Waiter {
     /** More than a thread can have calls open. */
     private static final int WORK_OF_THREAD = 10_000;
 

@@ -1,6 +1,6 @@
 package dev.quorate.simulatedapp;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.simulator.kernel.Scheduler;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.fault.Feature;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.quorate.project;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Versions;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.project.DeployFiles.Node;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.testing.Patience;

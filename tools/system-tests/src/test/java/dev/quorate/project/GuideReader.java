@@ -2,7 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.File;

@@ -2,7 +2,7 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.core.Versions;
 import dev.quorate.core.runtime.Library;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.testing.Counter;
 import dev.quorate.testing.Patience;

@@ -10,11 +10,10 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
-import dev.quorate.simulator.scenario.Scenario;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,12 +39,6 @@ class NewClustersTest {
     @Test
     void aLocalClusterBeginsAtTheNewestLevel() throws Exception {
         assertThat(local().config().versions().level()).isEqualTo(Versions.newestLevel());
-    }
-
-    @Test
-    void aScenarioRunsAtTheNewestLevel() {
-        assertThat(Scenario.pbft(4).start().members().config().versions().level())
-                .isEqualTo(Versions.newestLevel());
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.quorate.project;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.project.Sources.Source;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

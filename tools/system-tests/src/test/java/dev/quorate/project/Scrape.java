@@ -12,7 +12,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.gateway.http.GatewayMetrics;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.testing.Counter;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.quorate.project;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Programs;
 import java.io.BufferedReader;
 import java.io.File;

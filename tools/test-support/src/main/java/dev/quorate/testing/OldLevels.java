@@ -14,7 +14,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.wrapper.ForwardingService;
-import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.files.DurableWrite;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.TestClusterBuilder;
 import java.io.IOException;

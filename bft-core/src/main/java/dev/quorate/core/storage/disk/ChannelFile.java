@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.quorate.crypto.HeldFile;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.HeldFile;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;

@@ -1,7 +1,7 @@
 package dev.quorate.core.storage.disk;
 
-import dev.quorate.crypto.DirectoryLock;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

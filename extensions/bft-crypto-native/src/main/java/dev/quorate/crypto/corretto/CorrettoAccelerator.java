@@ -1,10 +1,10 @@
 package dev.quorate.crypto.corretto;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
-import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.plugin.Ed25519Accelerator;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.slf4j.Logger;

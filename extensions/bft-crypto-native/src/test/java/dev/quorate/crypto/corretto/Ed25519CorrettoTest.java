@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.Ed25519Accelerator;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.Plugins;
 import dev.quorate.crypto.PrivateKey;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
 import dev.quorate.crypto.SignatureVerifier;
 import dev.quorate.crypto.Signer;
+import dev.quorate.crypto.plugin.Ed25519Accelerator;
+import dev.quorate.crypto.plugin.Plugins;
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

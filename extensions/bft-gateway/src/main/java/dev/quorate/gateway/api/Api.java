@@ -3,7 +3,7 @@ package dev.quorate.gateway.api;
 import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Mappings;
 import dev.quorate.objects.Entries;
-import dev.quorate.objects.RemoteMethod;
+import dev.quorate.objects.call.RemoteMethod;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

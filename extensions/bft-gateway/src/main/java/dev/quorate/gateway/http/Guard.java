@@ -2,10 +2,10 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.DurableWrite;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.DurableWrite;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.inspect.ProblemKind;

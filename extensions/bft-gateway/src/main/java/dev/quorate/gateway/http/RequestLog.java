@@ -3,7 +3,7 @@ package dev.quorate.gateway.http;
 import dev.quorate.core.service.LogText;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.operator.inspect.ProblemKind;
-import dev.quorate.transport.channel.LogThrottle;
+import dev.quorate.transport.thread.LogThrottle;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.quorate.gateway.http;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.TextFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;

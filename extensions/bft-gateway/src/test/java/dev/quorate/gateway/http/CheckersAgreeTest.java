@@ -17,7 +17,7 @@ import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
-import dev.quorate.objects.RemoteMethod;
+import dev.quorate.objects.call.RemoteMethod;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.HostileRandom;
 import dev.quorate.objects.evolution.KnownAs;

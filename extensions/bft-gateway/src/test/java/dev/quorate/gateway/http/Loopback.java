@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limits;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

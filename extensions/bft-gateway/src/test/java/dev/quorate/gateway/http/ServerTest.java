@@ -8,7 +8,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.gateway.Bank;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.api.Api;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;

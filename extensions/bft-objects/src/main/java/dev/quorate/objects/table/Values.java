@@ -3,7 +3,6 @@ package dev.quorate.objects.table;
 import dev.quorate.core.BftClient;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.ObjectClient;
-import dev.quorate.objects.call.Declarations;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.quorate.core.Recovery;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
-import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.files.DurableWrite;
 import dev.quorate.operator.change.ChangeFile;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FingerprintArgument;

@@ -1,7 +1,6 @@
 package dev.quorate.operator.backup;
 
 import dev.quorate.core.Card;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
@@ -10,6 +9,7 @@ import dev.quorate.core.Restore;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.SignedChange;
 import dev.quorate.core.backup.SettingsFiles;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;

@@ -10,7 +10,7 @@ import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreOwner;
 import dev.quorate.core.storage.disk.DirectoryDisk;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ReplicaChoice;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package dev.quorate.operator.change;
 
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.Decision;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DurableWrite;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.DurableWrite;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package dev.quorate.operator.change;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Card.Role;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterFolder;
@@ -13,6 +12,7 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.StatusProbe;

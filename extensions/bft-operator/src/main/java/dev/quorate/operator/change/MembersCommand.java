@@ -1,10 +1,10 @@
 package dev.quorate.operator.change;
 
 import dev.quorate.core.Address;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.AddressArgument;
 import dev.quorate.operator.cli.CliException;

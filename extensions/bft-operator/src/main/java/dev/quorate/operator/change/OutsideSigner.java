@@ -1,9 +1,9 @@
 package dev.quorate.operator.change;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.TextFiles;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.TextFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.quorate.operator.change;
 
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Decision;
 import dev.quorate.core.Identity;
 import dev.quorate.core.SignedChange;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.FolderToShow;
 import dev.quorate.operator.cli.ForceOption;

@@ -3,7 +3,7 @@ package dev.quorate.operator.cli;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.UserFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -2,14 +2,14 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.core.Address;
 import dev.quorate.core.Card;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ClientInfo;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.UsigConfig;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.crypto.PublicKey;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.TextFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.InvalidKeyException;
-import dev.quorate.crypto.KeyFiles;
+import dev.quorate.crypto.files.KeyFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

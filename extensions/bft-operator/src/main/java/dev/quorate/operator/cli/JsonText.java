@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.objects.codec.Untyped;
 import java.io.IOException;
 import java.io.PrintWriter;

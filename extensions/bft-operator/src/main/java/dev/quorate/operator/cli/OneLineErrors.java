@@ -2,8 +2,8 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
-import dev.quorate.crypto.PrivateFiles;
 import dev.quorate.crypto.SignerException;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package dev.quorate.operator.cli;
 
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.Scratch;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.Scratch;
+import dev.quorate.crypto.files.UserFiles;
 import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.quorate.operator.cli;
 
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;

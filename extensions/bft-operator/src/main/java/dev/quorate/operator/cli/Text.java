@@ -2,7 +2,7 @@ package dev.quorate.operator.cli;
 
 import dev.quorate.core.service.LogText;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Founding;
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClusterSummary;
 import dev.quorate.operator.cli.ForceOption;

@@ -1,11 +1,11 @@
 package dev.quorate.operator.found;
 
 import dev.quorate.core.Card.Role;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Fingerprint;
 import dev.quorate.core.Party;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.operator.cli.ClusterSummary;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.ForceOption;

@@ -2,8 +2,8 @@ package dev.quorate.operator.inspect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quorate.crypto.HeldFile;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.HeldFile;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.Text;

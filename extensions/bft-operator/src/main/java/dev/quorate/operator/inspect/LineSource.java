@@ -1,7 +1,7 @@
 package dev.quorate.operator.inspect;
 
-import dev.quorate.crypto.TextFiles;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.TextFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;

@@ -1,7 +1,7 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.core.NumberRanges;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.Pipes;

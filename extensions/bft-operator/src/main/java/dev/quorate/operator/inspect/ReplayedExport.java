@@ -1,7 +1,7 @@
 package dev.quorate.operator.inspect;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.objects.journal.store.ExportFormat;
 import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.cli.CliException;

@@ -12,7 +12,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.storage.Durability;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.cli.CliException;

@@ -10,7 +10,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Trouble;
 import dev.quorate.core.Versions;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Program;

@@ -1,7 +1,6 @@
 package dev.quorate.operator.status;
 
 import dev.quorate.core.CallRules;
-import dev.quorate.core.ChangeText;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ClusterHealth;
@@ -9,6 +8,7 @@ import dev.quorate.core.ReplicaHealth;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.Trouble;
+import dev.quorate.core.config.ChangeText;
 import dev.quorate.core.health.ClockOffsets;
 import dev.quorate.operator.cli.DurabilityName;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package dev.quorate.operator.usig;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.quorate.crypto.KeyFiles;
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.TextFiles;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.KeyFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.TextFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

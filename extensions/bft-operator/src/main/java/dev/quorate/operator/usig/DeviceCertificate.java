@@ -1,6 +1,6 @@
 package dev.quorate.operator.usig;
 
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigContext;

@@ -8,7 +8,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;

@@ -1,8 +1,8 @@
 package dev.quorate.operator.usig;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.DurableWrite;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.DurableWrite;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;

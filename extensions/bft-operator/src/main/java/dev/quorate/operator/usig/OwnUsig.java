@@ -3,7 +3,7 @@ package dev.quorate.operator.usig;
 import dev.quorate.core.Card;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Party;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigContext;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.quorate.operator.usig;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;

@@ -5,7 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Party;
 import dev.quorate.core.runtime.EpochFile;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.usig.UsigContext;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.quorate.state.rocksdb;
 
 import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.quorate.state.rocksdb;
 
-import dev.quorate.crypto.HeldFile;
+import dev.quorate.crypto.files.HeldFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

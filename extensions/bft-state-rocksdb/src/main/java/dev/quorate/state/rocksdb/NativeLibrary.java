@@ -1,6 +1,6 @@
 package dev.quorate.state.rocksdb;
 
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import java.beans.Statement;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.quorate.state.rocksdb;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -19,7 +19,7 @@ import dev.quorate.core.storage.StoreCheck;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.storage.disk.DirectoryDisk;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import dev.quorate.core.storage.StateEngine.Change;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreException.Reason;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;

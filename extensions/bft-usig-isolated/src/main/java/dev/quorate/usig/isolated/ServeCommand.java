@@ -1,6 +1,6 @@
 package dev.quorate.usig.isolated;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.usig.UsigIdentity;
 import java.io.IOException;
 import java.nio.file.Path;

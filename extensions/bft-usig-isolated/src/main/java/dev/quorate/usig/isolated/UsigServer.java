@@ -1,7 +1,7 @@
 package dev.quorate.usig.isolated;
 
-import dev.quorate.crypto.Schedulers;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
+import dev.quorate.crypto.threads.Schedulers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

@@ -1,7 +1,7 @@
 package dev.quorate.usig.tpm;
 
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.usig.UsigStateException;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.quorate.usig.tpm;
 
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.UserFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.nio.file.Files;

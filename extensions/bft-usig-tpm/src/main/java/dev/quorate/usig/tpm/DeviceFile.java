@@ -1,7 +1,7 @@
 package dev.quorate.usig.tpm;
 
-import dev.quorate.crypto.PrivateFiles;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.usig.UsigStateException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.quorate.usig.tpm;
 
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.DirectoryLock;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.IssuedUi;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;

@@ -1,7 +1,7 @@
 package dev.quorate.usig.tpm;
 
-import dev.quorate.crypto.DirectoryLock;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.DirectoryLock;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigContext;

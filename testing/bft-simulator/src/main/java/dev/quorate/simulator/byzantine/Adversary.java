@@ -18,7 +18,7 @@ import dev.quorate.crypto.Signer;
 import dev.quorate.simulator.byzantine.grammar.Forger;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.kernel.Randomness;
-import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.observation.Places;
 import dev.quorate.usig.Usig;
 import dev.quorate.usig.UsigIdentity;
 import java.util.ArrayList;

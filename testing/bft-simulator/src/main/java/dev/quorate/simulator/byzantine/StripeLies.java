@@ -12,7 +12,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.byzantine.grammar.Subject;
 import dev.quorate.simulator.kernel.Randomness;
-import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.observation.Places;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,11 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.observation.Words;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,11 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.ProtocolStatus;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.observation.Words;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

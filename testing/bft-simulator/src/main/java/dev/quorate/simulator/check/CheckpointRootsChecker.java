@@ -1,6 +1,11 @@
 package dev.quorate.simulator.check;
 
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.observation.Words;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package dev.quorate.simulator.check;
 
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.observation.Exemption;
+import dev.quorate.simulator.observation.Violation;
 import java.util.List;
 
 /** What the checkers of deadlines know about a running cluster. */

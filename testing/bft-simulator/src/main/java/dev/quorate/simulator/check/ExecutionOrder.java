@@ -3,6 +3,7 @@ package dev.quorate.simulator.check;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
+import dev.quorate.simulator.observation.Observation;
 import java.util.HashMap;
 import java.util.Map;
 

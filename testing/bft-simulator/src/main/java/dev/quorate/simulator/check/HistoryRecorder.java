@@ -5,6 +5,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.simulator.observation.Observation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

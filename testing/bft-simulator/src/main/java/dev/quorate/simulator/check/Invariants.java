@@ -4,6 +4,8 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.simulator.check.local.LocalInvariantsChecker;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.NoHaltChecker;
 import java.util.List;
 import java.util.Set;
 

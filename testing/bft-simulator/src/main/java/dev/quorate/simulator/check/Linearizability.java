@@ -1,6 +1,7 @@
 package dev.quorate.simulator.check;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.observation.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,5 +1,12 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Exemption;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Judgements;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.observation.Words;
 import java.util.List;
 import java.util.Optional;
 

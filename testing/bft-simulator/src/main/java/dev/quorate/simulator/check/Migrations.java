@@ -7,6 +7,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.simulator.observation.Observation;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalInt;

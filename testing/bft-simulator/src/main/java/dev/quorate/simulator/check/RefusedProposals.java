@@ -8,6 +8,7 @@ import dev.quorate.core.View;
 import dev.quorate.core.message.PrePrepare;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.simulator.observation.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -11,6 +11,8 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.simulator.check.ReplayChecker.Answer;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Words;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

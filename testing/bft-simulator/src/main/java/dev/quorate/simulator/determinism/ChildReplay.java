@@ -1,7 +1,7 @@
 package dev.quorate.simulator.determinism;
 
 import dev.quorate.core.ReplicatedService;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,9 +2,9 @@ package dev.quorate.simulator.determinism;
 
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.service.LogText;
-import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.check.ServiceWords;
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Violation;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;

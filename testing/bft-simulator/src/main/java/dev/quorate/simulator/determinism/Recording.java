@@ -4,7 +4,7 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -9,7 +9,7 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.service.ErraticPredictor;
 import dev.quorate.simulator.node.service.ErraticService;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.fault.Fault.Kind;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.network.LinkConditions;
-import dev.quorate.simulator.node.NodeTiming;
+import dev.quorate.simulator.observation.NodeTiming;
 import java.util.ArrayList;
 import java.util.List;
 

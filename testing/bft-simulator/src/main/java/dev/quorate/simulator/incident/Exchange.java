@@ -26,7 +26,7 @@ import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.kernel.Randomness;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.Decision;
 import dev.quorate.core.NumberRanges;
 import dev.quorate.core.SequenceNumber;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.List;
 import java.util.Set;
 

@@ -5,7 +5,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Results;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

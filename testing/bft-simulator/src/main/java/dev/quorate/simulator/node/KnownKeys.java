@@ -3,6 +3,7 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.driver.Network;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.simulator.observation.Places;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.kernel.Randomness;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.ArrayList;
 import java.util.List;
 

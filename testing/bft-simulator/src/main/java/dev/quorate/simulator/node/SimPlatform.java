@@ -16,7 +16,7 @@ import dev.quorate.core.storage.StateEngine;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.core.storage.StoreProvider;
 import dev.quorate.core.wire.UiVerifier;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import dev.quorate.usig.UsigProvider;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.quorate.simulator.node;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
 
 /** Tells the checkers when a replica's disk has synced its log, and checks that no record waits too long for that. */
 final class SyncWatch {

@@ -21,6 +21,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.policy.link.CongestionWindow;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.observation.Situation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

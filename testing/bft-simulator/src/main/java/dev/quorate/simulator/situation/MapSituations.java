@@ -7,6 +7,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.simulator.observation.Situation;
 
 /** Detects the situations of one correct replica's map. */
 final class MapSituations {

@@ -12,7 +12,8 @@ import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Situation;
 import java.util.Optional;
 
 /** Detects the situations in which one replica has put off a sync, or spares a message. */

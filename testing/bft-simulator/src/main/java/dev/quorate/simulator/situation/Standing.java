@@ -6,7 +6,8 @@ import dev.quorate.core.View;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.simulator.Coverage;
-import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.observation.Places;
+import dev.quorate.simulator.observation.Situation;
 
 /** What one correct replica is in the middle of, as far as its notices and observations show. */
 final class Standing {

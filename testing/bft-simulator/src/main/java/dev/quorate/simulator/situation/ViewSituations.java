@@ -16,6 +16,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.Suspicion;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.observation.Situation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

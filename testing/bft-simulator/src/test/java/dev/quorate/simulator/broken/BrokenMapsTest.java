@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.simulator.Reduction;
 import dev.quorate.simulator.Simulation;
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.MapPlan;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.MapDamage;
+import dev.quorate.simulator.observation.Violation;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;

@@ -8,6 +8,7 @@ import static dev.quorate.simulator.check.Observations.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.message.RequestId;
+import dev.quorate.simulator.observation.Checker;
 import org.junit.jupiter.api.Test;
 
 class AgreementCheckerTest {

@@ -15,6 +15,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.observation.Violation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;

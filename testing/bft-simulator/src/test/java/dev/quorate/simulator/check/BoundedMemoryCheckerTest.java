@@ -18,6 +18,8 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Observation;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;

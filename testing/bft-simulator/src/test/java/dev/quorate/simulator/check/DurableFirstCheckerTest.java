@@ -22,6 +22,7 @@ import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.observation.Observation;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -19,6 +19,8 @@ import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Observation;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

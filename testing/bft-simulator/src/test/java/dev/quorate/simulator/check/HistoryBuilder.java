@@ -4,6 +4,7 @@ import static dev.quorate.simulator.check.Observations.bytes;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.message.Result;
+import dev.quorate.simulator.observation.Observation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

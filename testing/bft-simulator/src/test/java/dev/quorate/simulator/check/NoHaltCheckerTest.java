@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.simulator.observation.NoHaltChecker;
+import dev.quorate.simulator.observation.Observation;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -19,6 +19,8 @@ import dev.quorate.core.smr.ViewPatience;
 import dev.quorate.simulator.crypto.SimulatedSignatures;
 import dev.quorate.simulator.kernel.Seed;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Tenures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Observation;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -28,7 +28,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.List;

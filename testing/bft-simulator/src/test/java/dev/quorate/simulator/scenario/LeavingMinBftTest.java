@@ -10,7 +10,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SignedChange;
 import dev.quorate.simulator.crypto.SimulatedUsigs;
 import dev.quorate.simulator.node.Ending;
-import dev.quorate.simulator.node.Places;
+import dev.quorate.simulator.observation.Places;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -13,7 +13,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Sealer;
 import dev.quorate.simulator.node.CoreFactory;
 import dev.quorate.simulator.node.Ending;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import dev.quorate.core.wire.Verified;
 import dev.quorate.simulator.broken.BrokenStores;
 import dev.quorate.simulator.disk.SimulatedDisk;
 import dev.quorate.simulator.node.Ending;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import dev.quorate.testing.FirstCasesInGate;
 import dev.quorate.usig.UsigDurability;
 import java.time.Duration;

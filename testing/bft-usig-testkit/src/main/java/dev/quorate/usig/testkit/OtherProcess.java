@@ -2,7 +2,7 @@ package dev.quorate.usig.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.usig.UsigContext;
 import java.io.BufferedReader;
 import java.io.File;

@@ -3,7 +3,7 @@ package dev.quorate.usig.testkit;
 import static java.util.Map.entry;
 
 import dev.quorate.crypto.Digest;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.usig.KnownCounter;
 import dev.quorate.usig.UniqueIdentifier;
 import dev.quorate.usig.Usig;

@@ -8,7 +8,7 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.OperatorCommand;
 import java.io.IOException;

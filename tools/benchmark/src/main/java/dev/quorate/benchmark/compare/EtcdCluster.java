@@ -1,7 +1,7 @@
 package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.cli.local.Children;

@@ -1,6 +1,6 @@
 package dev.quorate.benchmark.compare;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -8,7 +8,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.storage.FileStore;
 import dev.quorate.core.storage.StoreProvider;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;

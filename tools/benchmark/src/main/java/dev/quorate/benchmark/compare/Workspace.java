@@ -1,6 +1,6 @@
 package dev.quorate.benchmark.compare;
 
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.cli.local.Children;
 import java.io.BufferedReader;

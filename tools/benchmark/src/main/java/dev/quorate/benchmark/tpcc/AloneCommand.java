@@ -2,7 +2,7 @@ package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.benchmark.tpcc.LoneReplica.Cost;
 import dev.quorate.benchmark.tpcc.Terminal.Transaction;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.operator.cli.CliException;

@@ -1,6 +1,6 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.quorate.core.ClusterHealth;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KvClient;

@@ -2,7 +2,7 @@ package dev.quorate.benchmark.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,6 +1,5 @@
 package dev.quorate.simulator.cli;
 
-import dev.quorate.simulator.JournalTrace;
 import dev.quorate.simulator.explore.Counterexample;
 import dev.quorate.simulator.explore.Depth;
 import dev.quorate.simulator.explore.Exploration;
@@ -8,6 +7,7 @@ import dev.quorate.simulator.explore.Search;
 import dev.quorate.simulator.explore.SmallWorld;
 import dev.quorate.simulator.explore.SmallWorlds;
 import dev.quorate.simulator.node.CoreFactory;
+import dev.quorate.simulator.trace.JournalTrace;
 import dev.quorate.trace.BoundedTrace;
 import dev.quorate.trace.HtmlTrace;
 import java.io.IOException;

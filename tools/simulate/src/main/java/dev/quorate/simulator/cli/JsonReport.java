@@ -3,7 +3,7 @@ package dev.quorate.simulator.cli;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quorate.simulator.SimulationResult;
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.observation.Violation;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package dev.quorate.simulator.cli;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.simulator.Coverage;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

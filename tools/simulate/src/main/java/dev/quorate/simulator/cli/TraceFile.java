@@ -1,9 +1,9 @@
 package dev.quorate.simulator.cli;
 
-import dev.quorate.simulator.JournalTrace;
 import dev.quorate.simulator.Simulation;
 import dev.quorate.simulator.SimulationResult;
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.trace.JournalTrace;
 import dev.quorate.trace.BoundedTrace;
 import dev.quorate.trace.HtmlTrace;
 import java.io.IOException;

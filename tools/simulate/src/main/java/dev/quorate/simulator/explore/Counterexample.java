@@ -1,7 +1,7 @@
 package dev.quorate.simulator.explore;
 
-import dev.quorate.simulator.check.Violation;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.observation.Violation;
 import java.util.List;
 import java.util.function.Consumer;
 

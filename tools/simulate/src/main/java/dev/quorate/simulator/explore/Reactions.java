@@ -1,6 +1,6 @@
 package dev.quorate.simulator.explore;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -5,12 +5,12 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Peer;
-import dev.quorate.simulator.check.Observation;
 import dev.quorate.simulator.journal.Journal;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.Packet;
-import dev.quorate.simulator.node.NodeTiming;
 import dev.quorate.simulator.node.World;
+import dev.quorate.simulator.observation.NodeTiming;
+import dev.quorate.simulator.observation.Observation;
 
 /**
  * A simulated cluster in which nothing takes time, and no message arrives unless the search delivers it. It may hold only some

@@ -1,7 +1,7 @@
 package dev.quorate.simulatedapp.planted;
 
 import dev.quorate.simulator.Simulation;
-import dev.quorate.simulator.check.Violation;
+import dev.quorate.simulator.observation.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.quorate.simulatedapp.planted;
 
 import dev.quorate.core.Protocol;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;

@@ -10,7 +10,7 @@ import static dev.quorate.simulator.fault.Feature.PLAYING_FOR_TIME;
 import static dev.quorate.simulator.fault.Feature.SLOWDOWNS;
 import static dev.quorate.simulator.fault.Feature.UNDISTURBED;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 
 /** Faults against the rules in docs/internals/liveness.md. Each names its rule. */

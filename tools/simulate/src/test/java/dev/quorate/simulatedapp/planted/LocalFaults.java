@@ -22,7 +22,7 @@ import static dev.quorate.simulator.fault.Feature.PREVIOUS_LEVEL;
 import static dev.quorate.simulator.fault.Feature.RANDOM_FAULTS;
 
 import dev.quorate.core.Protocol;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 
 /** Faults against the invariants that a single replica or client has to uphold. */

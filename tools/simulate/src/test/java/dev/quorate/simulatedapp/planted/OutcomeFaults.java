@@ -23,8 +23,8 @@ import static dev.quorate.simulator.fault.Feature.UPGRADES;
 import static dev.quorate.simulator.fault.Feature.USIG_BUDGETS;
 import static dev.quorate.simulator.fault.Feature.WATCHES;
 
-import dev.quorate.simulator.check.Invariant;
 import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 
 /** Faults against the invariants that judge the outcome of a run. */

@@ -1,6 +1,6 @@
 package dev.quorate.simulatedapp.planted;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -2,7 +2,7 @@ package dev.quorate.simulatedapp.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static dev.quorate.simulator.byzantine.ByzantineKind.CODES_BADLY;
 import static dev.quorate.simulator.byzantine.ByzantineKind.FLOODS_STRIPES;
 import static dev.quorate.simulator.fault.Feature.STRIPES;
 
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 
 /** Faults in the checks on stripes. */

@@ -2,8 +2,8 @@ package dev.quorate.simulator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.simulator.check.Exemption;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Exemption;
+import dev.quorate.simulator.observation.Situation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package dev.quorate.project.soak;
 
 import dev.quorate.core.ClusterFolder;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.project.EditedClass;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;

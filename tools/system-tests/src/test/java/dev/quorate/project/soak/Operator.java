@@ -2,7 +2,7 @@ package dev.quorate.project.soak;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Protocol;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.OneLineErrors;

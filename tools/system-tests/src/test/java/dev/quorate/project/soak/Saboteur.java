@@ -1,6 +1,6 @@
 package dev.quorate.project.soak;
 
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.testing.SshAgent;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.quorate.project.story;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

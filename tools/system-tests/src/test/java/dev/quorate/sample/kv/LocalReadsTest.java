@@ -13,7 +13,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.Scratch;
+import dev.quorate.crypto.files.Scratch;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ReadSource;

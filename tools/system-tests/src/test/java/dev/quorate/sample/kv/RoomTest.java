@@ -9,6 +9,7 @@ import dev.quorate.core.storage.DiskUse;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.format.KvLimits;
 import dev.quorate.transport.NettyRuntime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

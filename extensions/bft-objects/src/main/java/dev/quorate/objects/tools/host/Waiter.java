@@ -1,7 +1,7 @@
 package dev.quorate.objects.tools.host;
 
 import dev.quorate.core.service.LogText;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;

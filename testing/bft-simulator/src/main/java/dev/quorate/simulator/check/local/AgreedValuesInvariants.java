@@ -4,7 +4,7 @@ import dev.quorate.core.Operation;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.ProposedValues;
 import dev.quorate.core.smr.Effect;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 
 /** The service gets the prediction of the committed batch, and the latest time of all batches so far. */
 final class AgreedValuesInvariants extends LocalInvariant {

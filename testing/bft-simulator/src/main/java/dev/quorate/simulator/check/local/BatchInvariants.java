@@ -10,7 +10,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import dev.quorate.core.message.Signed;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

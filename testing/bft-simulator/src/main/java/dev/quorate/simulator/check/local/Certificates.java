@@ -31,7 +31,7 @@ import dev.quorate.core.message.StableCertificate;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Quorums;
+import dev.quorate.simulator.observation.Quorums;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

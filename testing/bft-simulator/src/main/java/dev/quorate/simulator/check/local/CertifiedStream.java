@@ -8,7 +8,7 @@ import dev.quorate.core.message.MinNewView;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.message.ReplicaMessage;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

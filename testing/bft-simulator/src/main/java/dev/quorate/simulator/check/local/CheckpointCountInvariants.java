@@ -6,7 +6,7 @@ import dev.quorate.core.message.Checkpoint;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

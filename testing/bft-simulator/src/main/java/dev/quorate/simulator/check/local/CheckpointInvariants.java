@@ -10,7 +10,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 
 /**
  * A replica moves its window, discards records and takes over a state only with a quorum's matching CHECKPOINTs (L9). While its

@@ -8,7 +8,7 @@ import dev.quorate.core.message.MinViewChange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.Optional;
 
 /** Epochs end at one place and begin with a HANDOVER (L11), and a replica that has lost its store is silent until one does (A1). */

@@ -14,7 +14,7 @@ import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,7 +6,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -16,7 +16,7 @@ import dev.quorate.core.message.Prepare;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Quorums;
+import dev.quorate.simulator.observation.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

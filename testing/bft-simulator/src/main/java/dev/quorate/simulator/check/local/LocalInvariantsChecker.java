@@ -2,11 +2,11 @@ package dev.quorate.simulator.check.local;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.simulator.check.Checker;
-import dev.quorate.simulator.check.Invariant;
-import dev.quorate.simulator.check.Observation;
-import dev.quorate.simulator.check.Violation;
-import dev.quorate.simulator.check.Words;
+import dev.quorate.simulator.observation.Checker;
+import dev.quorate.simulator.observation.Invariant;
+import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Violation;
+import dev.quorate.simulator.observation.Words;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

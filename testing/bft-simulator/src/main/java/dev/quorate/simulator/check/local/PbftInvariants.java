@@ -15,7 +15,7 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Digest;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

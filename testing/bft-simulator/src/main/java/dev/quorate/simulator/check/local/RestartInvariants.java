@@ -10,7 +10,7 @@ import dev.quorate.core.message.Stable;
 import dev.quorate.core.pbft.AbstentionRange;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

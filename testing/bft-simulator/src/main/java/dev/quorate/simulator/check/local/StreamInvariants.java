@@ -9,7 +9,7 @@ import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.StreamPosition;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import dev.quorate.usig.UniqueIdentifier;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -11,7 +11,7 @@ import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.wire.Verified;
-import dev.quorate.simulator.check.Invariant;
+import dev.quorate.simulator.observation.Invariant;
 import java.util.stream.IntStream;
 
 /** Liars move nobody: a replica leaves its view only when {@code f+1} replicas want to. And it never goes back. */

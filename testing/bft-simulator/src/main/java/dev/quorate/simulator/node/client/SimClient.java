@@ -18,7 +18,7 @@ import dev.quorate.simulator.network.Packet;
 import dev.quorate.simulator.network.SimNetwork;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.service.ServiceOnMap;
-import dev.quorate.simulator.situation.Situation;
+import dev.quorate.simulator.observation.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class SimClient implements SimNetwork.Node {
     private final Predicate<Bytes> reads;
     private final Randomness random;
     private final List<SimSession> sessions = new ArrayList<>();
-    private final List<Application.Guest> guests = new ArrayList<>();
+    private final List<Guest> guests = new ArrayList<>();
 
     /** How the epochs ended that it has seen end. */
     private final List<Verified<Handover>> epochs = new ArrayList<>();
@@ -122,7 +122,7 @@ public final class SimClient implements SimNetwork.Node {
                 .findFirst()
                 .map(SimSession::driver)
                 .or(() -> watcher.map(SimWatcher::driver))
-                .or(() -> guests.stream().findFirst().map(Application.Guest::session));
+                .or(() -> guests.stream().findFirst().map(Guest::session));
     }
 
     /** Begins. */
@@ -146,12 +146,12 @@ public final class SimClient implements SimNetwork.Node {
         return new SessionRun(world, id, nextSession(), listener);
     }
 
-    public void admit(Application.Guest guest) {
+    public void admit(Guest guest) {
         guests.add(guest);
         epochs.forEach(guest.session()::take);
     }
 
-    public void dismiss(Application.Guest guest) {
+    public void dismiss(Guest guest) {
         guests.remove(guest);
     }
 
@@ -194,7 +194,7 @@ public final class SimClient implements SimNetwork.Node {
         for (SimSession session : sessions) {
             left += session.left();
         }
-        for (Application.Guest guest : guests) {
+        for (Guest guest : guests) {
             left += guest.left();
         }
         return left;

@@ -1,11 +1,11 @@
 package dev.quorate.simulator.check.local;
 
-import static dev.quorate.simulator.check.Invariant.EPOCHS;
-import static dev.quorate.simulator.check.Invariant.NO_FORGERY;
-import static dev.quorate.simulator.check.Invariant.REPLY_QUORUM;
 import static dev.quorate.simulator.check.local.Messages.at;
 import static dev.quorate.simulator.check.local.Messages.handover;
 import static dev.quorate.simulator.check.local.Messages.replica;
+import static dev.quorate.simulator.observation.Invariant.EPOCHS;
+import static dev.quorate.simulator.observation.Invariant.NO_FORGERY;
+import static dev.quorate.simulator.observation.Invariant.REPLY_QUORUM;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
@@ -18,7 +18,7 @@ import dev.quorate.core.message.Reply;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.simulator.check.Observation;
+import dev.quorate.simulator.observation.Observation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,15 +1,5 @@
 package dev.quorate.simulator.check.local;
 
-import static dev.quorate.simulator.check.Invariant.BELOW_THE_CHECKPOINT;
-import static dev.quorate.simulator.check.Invariant.COMMITTED_STAYS;
-import static dev.quorate.simulator.check.Invariant.COMMIT_QUORUM;
-import static dev.quorate.simulator.check.Invariant.COMPLETE_VIEW_CHANGE;
-import static dev.quorate.simulator.check.Invariant.HOLDS_THE_BATCH;
-import static dev.quorate.simulator.check.Invariant.ONE_BATCH_IN_A_VIEW;
-import static dev.quorate.simulator.check.Invariant.PREPARED_BEFORE_COMMIT;
-import static dev.quorate.simulator.check.Invariant.SOUND_NEW_VIEW;
-import static dev.quorate.simulator.check.Invariant.VOTES_FOR_THE_PROPOSAL;
-import static dev.quorate.simulator.check.Invariant.WINDOW;
 import static dev.quorate.simulator.check.local.Messages.ROOT;
 import static dev.quorate.simulator.check.local.Messages.at;
 import static dev.quorate.simulator.check.local.Messages.commit;
@@ -20,6 +10,16 @@ import static dev.quorate.simulator.check.local.Messages.proposal;
 import static dev.quorate.simulator.check.local.Messages.replica;
 import static dev.quorate.simulator.check.local.Messages.stable;
 import static dev.quorate.simulator.check.local.Messages.viewChange;
+import static dev.quorate.simulator.observation.Invariant.BELOW_THE_CHECKPOINT;
+import static dev.quorate.simulator.observation.Invariant.COMMITTED_STAYS;
+import static dev.quorate.simulator.observation.Invariant.COMMIT_QUORUM;
+import static dev.quorate.simulator.observation.Invariant.COMPLETE_VIEW_CHANGE;
+import static dev.quorate.simulator.observation.Invariant.HOLDS_THE_BATCH;
+import static dev.quorate.simulator.observation.Invariant.ONE_BATCH_IN_A_VIEW;
+import static dev.quorate.simulator.observation.Invariant.PREPARED_BEFORE_COMMIT;
+import static dev.quorate.simulator.observation.Invariant.SOUND_NEW_VIEW;
+import static dev.quorate.simulator.observation.Invariant.VOTES_FOR_THE_PROPOSAL;
+import static dev.quorate.simulator.observation.Invariant.WINDOW;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.message.Batch;

@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.HostNames;
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.CommandGroups;
 import dev.quorate.operator.cli.OneLineErrors;

@@ -1,11 +1,11 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Text;
-import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.format.KvLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

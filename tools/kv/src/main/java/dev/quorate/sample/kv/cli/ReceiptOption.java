@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.receipt.Receipt;
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvClient;

@@ -2,7 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
-import dev.quorate.crypto.TextFiles;
+import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
 import dev.quorate.operator.cli.Seconds;

@@ -5,7 +5,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvException;
-import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.format.KvLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

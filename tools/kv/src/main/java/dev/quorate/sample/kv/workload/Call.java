@@ -1,14 +1,14 @@
 package dev.quorate.sample.kv.workload;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvOperation;
-import dev.quorate.sample.kv.KvOperation.CompareAndSet;
-import dev.quorate.sample.kv.KvOperation.Delete;
-import dev.quorate.sample.kv.KvOperation.Put;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.KvResult.Applied;
 import dev.quorate.sample.kv.KvResult.Done;
 import dev.quorate.sample.kv.KvResult.Value;
+import dev.quorate.sample.kv.format.KvOperation;
+import dev.quorate.sample.kv.format.KvOperation.CompareAndSet;
+import dev.quorate.sample.kv.format.KvOperation.Delete;
+import dev.quorate.sample.kv.format.KvOperation.Put;
 import java.util.Optional;
 
 /**

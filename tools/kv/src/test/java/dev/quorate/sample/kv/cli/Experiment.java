@@ -6,7 +6,7 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.cli.local.LocalCluster;

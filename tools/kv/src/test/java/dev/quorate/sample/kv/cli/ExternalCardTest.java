@@ -8,7 +8,7 @@ import dev.quorate.core.Card;
 import dev.quorate.core.NewCard;
 import dev.quorate.crypto.ExternalKey;
 import dev.quorate.crypto.SignerException;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.SshAgent;
 import java.io.IOException;
 import java.nio.file.Path;

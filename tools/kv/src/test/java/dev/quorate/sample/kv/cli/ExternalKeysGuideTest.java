@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.crypto.ExternalKey;
-import dev.quorate.crypto.KeyFiles;
+import dev.quorate.crypto.files.KeyFiles;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.testing.Programs;

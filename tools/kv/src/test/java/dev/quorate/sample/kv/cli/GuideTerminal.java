@@ -2,7 +2,7 @@ package dev.quorate.sample.kv.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -22,7 +22,7 @@ class LogLevelTest {
     public static void main(String[] args) {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
         Main.run(nowhere, nowhere, "size", "--help");
-        LoggerFactory.getLogger("dev.quorate.core.FolderFiles").warn("Cannot update {}", "Zoë\nforged\033");
+        LoggerFactory.getLogger("dev.quorate.core.folder.FolderFiles").warn("Cannot update {}", "Zoë\nforged\033");
         LoggerFactory.getLogger("dev.quorate.core.storage.Engines").info("routine");
         LoggerFactory.getLogger("dev.quorate.transport.channel.Dialer").warn("noise");
     }

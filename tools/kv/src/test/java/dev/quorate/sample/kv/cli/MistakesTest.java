@@ -3,7 +3,7 @@ package dev.quorate.sample.kv.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;

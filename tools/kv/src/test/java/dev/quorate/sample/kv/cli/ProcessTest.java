@@ -4,7 +4,7 @@ import static dev.quorate.testing.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.ProtocolName;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.KvFolder;

@@ -9,7 +9,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.ProvenRange;

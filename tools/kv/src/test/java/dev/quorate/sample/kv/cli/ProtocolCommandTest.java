@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.storage.Durability;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import java.util.List;

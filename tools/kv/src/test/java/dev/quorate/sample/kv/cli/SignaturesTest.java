@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Replica;
 import dev.quorate.crypto.corretto.Ed25519Corretto;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.KeyValueStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

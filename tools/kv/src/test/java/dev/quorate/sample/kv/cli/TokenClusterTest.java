@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;

@@ -8,7 +8,7 @@ import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.UsigChoice;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.backup.VerifyCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.sample.kv.KvClient;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Replica;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.BufferedReader;

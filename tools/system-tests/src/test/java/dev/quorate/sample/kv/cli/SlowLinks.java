@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli;
 
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

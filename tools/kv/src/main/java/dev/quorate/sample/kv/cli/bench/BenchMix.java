@@ -1,7 +1,7 @@
 package dev.quorate.sample.kv.cli.bench;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvOperation;
+import dev.quorate.sample.kv.format.KvOperation;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

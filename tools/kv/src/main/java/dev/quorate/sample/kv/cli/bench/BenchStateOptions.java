@@ -3,8 +3,8 @@ package dev.quorate.sample.kv.cli.bench;
 import static dev.quorate.operator.cli.CliException.requireRange;
 
 import dev.quorate.operator.cli.CliException;
-import dev.quorate.sample.kv.KvLimits;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.format.KvLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

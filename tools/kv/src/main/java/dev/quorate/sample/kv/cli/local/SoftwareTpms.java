@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli.local;
 
-import dev.quorate.crypto.PrivateFiles;
+import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import java.io.File;
 import java.io.IOException;

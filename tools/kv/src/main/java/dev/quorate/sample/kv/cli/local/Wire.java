@@ -1,6 +1,6 @@
 package dev.quorate.sample.kv.cli.local;
 
-import dev.quorate.crypto.Schedulers;
+import dev.quorate.crypto.threads.Schedulers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

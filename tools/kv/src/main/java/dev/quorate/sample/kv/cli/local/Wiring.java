@@ -3,7 +3,7 @@ package dev.quorate.sample.kv.cli.local;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.crypto.DurableWrite;
+import dev.quorate.crypto.files.DurableWrite;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Files;

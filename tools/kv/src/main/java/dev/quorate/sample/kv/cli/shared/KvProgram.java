@@ -4,7 +4,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ReplicatedService;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
-import dev.quorate.sample.kv.KvLimits;
+import dev.quorate.sample.kv.format.KvLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.quorate.crypto.Bytes;
-import dev.quorate.sample.kv.KvOperation.Fill;
+import dev.quorate.sample.kv.format.KvOperation.Fill;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;

@@ -3,7 +3,7 @@ package dev.quorate.sample.kv.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.Wiring;
 import java.io.IOException;

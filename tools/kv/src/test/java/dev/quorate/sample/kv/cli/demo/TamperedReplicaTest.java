@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.demo.TamperedReplica.Order;
 import dev.quorate.sample.kv.cli.local.LocalCluster;

@@ -10,7 +10,7 @@ import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.storage.MemoryStore;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.junit.Ports;
+import dev.quorate.junit.ports.Ports;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.KvClient;

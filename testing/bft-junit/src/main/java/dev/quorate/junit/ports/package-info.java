@@ -1,0 +1,2 @@
+/** Reserves ports for tests, also against other builds. */
+package dev.quorate.junit.ports;

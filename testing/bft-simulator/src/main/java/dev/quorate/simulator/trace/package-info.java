@@ -1,0 +1,2 @@
+/** Turns a run's journal into a trace. */
+package dev.quorate.simulator.trace;
