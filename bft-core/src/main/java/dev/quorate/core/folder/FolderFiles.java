@@ -138,7 +138,10 @@ public record FolderFiles(ClusterFolder folder, int replica) implements ReplicaF
 
     private static Optional<Bytes> read(Path file, int maxBytes) {
         try {
-            return Optional.of(Bytes.wrap(UserFiles.read(file, maxBytes)));
+            // Opening a pipe would wait for ever.
+            return Files.isRegularFile(file)
+                    ? Optional.of(Bytes.wrap(UserFiles.read(file, maxBytes)))
+                    : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // Earlier releases kept none.
         }

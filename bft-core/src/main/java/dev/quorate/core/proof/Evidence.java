@@ -89,6 +89,11 @@ public final class Evidence {
                 .toList();
     }
 
+    /** The configuration to which one HANDOVER leads; empty if the frame ends another epoch. */
+    Optional<ClusterConfig> follow(ClusterConfig trusted, Bytes handover) throws InvalidProofException {
+        return after(trusted, handover).map(Step::config);
+    }
+
     /** A configuration, and the keys that have signed the handover to it. */
     private record Step(ClusterConfig config, List<PublicKey> voters) {}
 

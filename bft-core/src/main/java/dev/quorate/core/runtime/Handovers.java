@@ -1,6 +1,7 @@
 package dev.quorate.core.runtime;
 
 import dev.quorate.core.ClusterConfig;
+import dev.quorate.core.ConfigException;
 import dev.quorate.core.Epoch;
 import dev.quorate.core.ReplicaFiles;
 import dev.quorate.core.message.Handover;
@@ -13,6 +14,7 @@ import dev.quorate.core.wire.EpochEndVote;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -38,8 +40,9 @@ public final class Handovers {
      *
      * @param epoch its {@link Epoch#code}
      * @param frame its HANDOVER
+     * @param isCopied whether it comes from the history, and so perhaps from another party
      */
-    public record Ended(long epoch, Bytes frame) {}
+    public record Ended(long epoch, Bytes frame, boolean isCopied) {}
 
     /** Keyed by configuration number. */
     private final NavigableMap<Integer, Ended> renewals;
@@ -54,22 +57,23 @@ public final class Handovers {
     /** Returns a copy with one more handover, which this replica knows to be valid. */
     public Handovers with(Verified<Handover> handover) {
         long epoch = handover.envelope().membershipEpoch();
-        return with(epoch, handover.frame(), isRenewal(handover.message()));
+        return with(new Ended(epoch, handover.frame(), false), isRenewal(handover.message()));
     }
 
     /** Returns a copy with one more handover, read from a store. */
     Handovers with(Bytes frame, boolean isRenewal) {
+        return with(frame, isRenewal, false);
+    }
+
+    private Handovers with(Bytes frame, boolean isRenewal, boolean isCopied) {
         return Envelope.unverified(frame)
-                .map(envelope -> with(envelope.membershipEpoch(), frame, isRenewal))
+                .map(envelope -> with(new Ended(envelope.membershipEpoch(), frame, isCopied), isRenewal))
                 .orElse(this);
     }
 
-    private Handovers with(long epoch, Bytes frame, boolean isRenewal) {
+    private Handovers with(Ended ended, boolean isRenewal) {
         NavigableMap<Integer, Ended> all = new TreeMap<>(isRenewal ? renewals : changes);
-        all.merge(
-                (int) epoch,
-                new Ended(epoch, frame),
-                (one, other) -> Epoch.isBefore(one.epoch, other.epoch) ? other : one);
+        all.merge((int) ended.epoch, ended, (one, other) -> Epoch.isBefore(one.epoch, other.epoch) ? other : one);
         while (all.size() > KEPT) {
             all.pollFirstEntry();
         }
@@ -120,9 +124,12 @@ public final class Handovers {
         return frames;
     }
 
-    /** Writes the handover of each reconfiguration to the history. */
+    /** Writes the handover of each reconfiguration to the history. A copied one must not become a trusted configuration. */
     void keepIn(ReplicaFiles files) throws IOException {
         for (Ended ended : changes.values()) {
+            if (ended.isCopied) {
+                continue;
+            }
             EpochEndVote.Ballot ballot = EpochEndVote.allIn(ended.frame());
             KeyChange change = new KeyChange((int) ended.epoch() + 1, ballot.configuration(), ballot.votes());
             files.keepHandover(change.epoch(), change.configuration(), change.toFile());
@@ -140,17 +147,33 @@ public final class Handovers {
         for (long epoch = Math.max(1, current.epoch().number() - KEPT + 1);
                 epoch <= current.epoch().number();
                 epoch++) {
-            List<Bytes> frames = changes.containsKey((int) epoch - 1)
-                    ? List.of()
-                    : files.frames(epoch).map(HandoverFrames::fromFile).orElse(List.of());
+            List<Bytes> frames =
+                    changes.containsKey((int) epoch - 1) ? List.of() : verifiedFrames(files, epoch, current);
             for (int i = 0; i < frames.size(); i++) {
-                boolean isOwn = Envelope.unverified(frames.get(i))
-                        .filter(envelope -> envelope.clusterId().equals(current.clusterId()))
-                        .isPresent();
-                all = isOwn ? all.with(frames.get(i), i < frames.size() - 1) : all;
+                all = all.with(frames.get(i), i < frames.size() - 1, true);
             }
         }
         return all;
+    }
+
+    private static List<Bytes> verifiedFrames(ReplicaFiles files, long epoch, ClusterConfig current) {
+        return files.frames(epoch)
+                .flatMap(file -> trusted(files, epoch - 1, current)
+                        .flatMap(before -> trusted(files, epoch, current)
+                                .map(after -> HandoverFrames.fromFile(file, before, after))))
+                .orElse(List.of());
+    }
+
+    private static Optional<ClusterConfig> trusted(ReplicaFiles files, long epoch, ClusterConfig current) {
+        try {
+            return epoch == current.epoch().number()
+                    ? Optional.of(current)
+                    : files.configuration(epoch)
+                            .map(yaml -> ClusterConfig.parse(new String(yaml.unsafeArray(), StandardCharsets.UTF_8)))
+                            .filter(kept -> kept.clusterId().equals(current.clusterId()));
+        } catch (ConfigException e) {
+            return Optional.empty(); // A damaged copy must not keep the replica from starting.
+        }
     }
 
     /** Returns whether this holds the handover of the reconfiguration that led to the given epoch's configuration. */
