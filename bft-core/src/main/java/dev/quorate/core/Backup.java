@@ -15,8 +15,8 @@ import java.util.List;
  * @param config the configuration of the checkpoint's epoch, as the file states it
  * @param isConfigProven whether that configuration is proven, too. If it is, the batches after the checkpoint were
  *     validly proposed. That does not prove that the cluster has executed them. If false, rely on neither {@code config} nor
- *     any position after {@code checkpoint}. A trusted configuration never proves {@code recoveries().since()}, so do not
- *     check other evidence against {@code config}
+ *     any position after {@code checkpoint}. A trusted configuration never proves {@code recoveries().since()}, and
+ *     a kept one may not prove where the epoch began, so do not check other evidence against {@code config}
  * @param checkpoint the position of the state in the file; 0 if it has none
  * @param position the last position that the file covers; after {@code checkpoint} if it has batches from replicas' logs
  * @param entries the number of entries in the service's map at the checkpoint

@@ -75,7 +75,21 @@ public final class BackupSet {
                 tail.addAll(file.tail());
             }
         }
-        return new BackupSet(files, config, tail, base(files, tail, config), Machine.LOCAL);
+        // Nobody judges the signers of an earlier file, so only a proven beginning of the epoch can vouch for its
+        // state.
+        List<VerifiedFile> usable = files.stream()
+                .filter(file -> BY_EPOCH.compare(file.config(), config) == 0 || isBeginProven(newest, trusted))
+                .toList();
+        return new BackupSet(usable, config, tail, base(usable, tail, config), Machine.LOCAL);
+    }
+
+    /** If the reader's copy of a configuration does not say where its epoch began, that is only the file's claim. */
+    private static boolean isBeginProven(VerifiedFile file, Optional<ClusterConfig> trusted) {
+        Epoch claimed = file.config().epoch();
+        return file.isConfigProven()
+                && trusted.map(ClusterConfig::epoch)
+                        .filter(own -> own.code() == claimed.code() && !own.hasBegun())
+                        .isEmpty();
     }
 
     /** Nothing proves where a file's record of recoveries starts, and a store would take a wrong start for an edit. */

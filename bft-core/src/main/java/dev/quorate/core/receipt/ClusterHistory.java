@@ -5,6 +5,7 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ConfigException;
+import dev.quorate.core.Epoch;
 import dev.quorate.core.InvalidBackupException;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.ProvenEntries;
@@ -234,10 +235,15 @@ public final class ClusterHistory {
 
     /** Applies the rule for old signatures to the state that a verified backup gives at a position. For internal use only. */
     public void judge(BackupHead head, SequenceNumber position) throws InvalidBackupException {
-        List<PublicKey> keys =
-                Evidence.OF_BACKUP.signers(known.trusted(), head.handovers(), head.config(), head.certificate());
+        // The first state of a rejoin epoch is signed in a handover, which a kept configuration may have verified.
+        Epoch epoch = head.config().epoch();
+        ClusterConfig start = Trust.in(known.trusted(), known.configs())
+                .configOf(epoch)
+                .filter(kept -> epoch.renewals() > 0)
+                .orElse(known.trusted());
+        List<PublicKey> keys = Evidence.OF_BACKUP.signers(start, head.handovers(), head.config(), head.certificate());
         try {
-            judgeState(Kind.BACKUP, head.config().epoch().number(), position, keys);
+            judgeState(Kind.BACKUP, epoch.number(), position, keys);
             report(position.isAfter(head.checkpoint()) ? known.doubtsOfTail(head.config()) : List.of());
         } catch (InvalidProofException e) {
             throw new InvalidBackupException(e.getMessage());
