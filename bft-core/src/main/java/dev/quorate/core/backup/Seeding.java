@@ -101,11 +101,13 @@ public final class Seeding {
 
     /**
      * Where the new cluster begins: far beyond every position of the old one, so that a watch that resumes from there has a gap. The
-     * id sets clusters apart that were restored from the same backup.
+     * id sets clusters apart that were restored from the same backup. They all stay within the same multiple of
+     * {@link #SKIPPED_POSITIONS}, from which the Toolbox derives its fencing tokens.
      */
     private static SequenceNumber begin(Replay.Outcome outcome, Bytes clusterId) {
-        long skipped =
-                SKIPPED_POSITIONS + Math.floorMod(clusterId.unsafeBuffer().getLong(), SKIPPED_POSITIONS);
+        long skipped = 2 * SKIPPED_POSITIONS
+                - outcome.at().value() % SKIPPED_POSITIONS
+                + Math.floorMod(clusterId.unsafeBuffer().getLong(), SKIPPED_POSITIONS / 2);
         return new Window(outcome.config().limits(), SequenceNumber.ZERO)
                 .checkpointAtOrAbove(outcome.at().plus(skipped));
     }

@@ -17,6 +17,7 @@ import dev.quorate.testing.StoreBackups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,21 @@ class RestoredToolboxTest {
         long next = lastToken(restore(directory.resolve("twice"), "next"));
 
         assertThat(List.of(last, again, twice, next)).isSorted().doesNotHaveDuplicates();
+    }
+
+    /** Each restore draws a new cluster id, which decides where its positions begin. */
+    @Tag("long")
+    @Test
+    void theyAlsoRiseBetweenRestoresOfARestoredCluster() throws Exception {
+        lastToken(directory.resolve("first"));
+        Path restored = restore(directory.resolve("first"), "restored");
+        List<Long> tokens = new ArrayList<>(List.of(lastToken(restored)));
+
+        for (int i = 0; i < 12; i++) {
+            tokens.add(lastToken(restore(restored, "again-" + i)));
+        }
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
     }
 
     /** Takes a backup, and then a token that it lacks. */
