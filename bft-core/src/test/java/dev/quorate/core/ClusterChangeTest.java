@@ -40,6 +40,16 @@ class ClusterChangeTest {
     }
 
     @Test
+    void aReplacementUnderTheSameNumberNeedsADecisionAboutBackups() {
+        ClusterConfig four =
+                ConfigAndKeys.of(Protocol.PBFT, 4, 2, Limits.defaults()).config();
+        ClusterConfig granted = begun(four, ClusterChange.of(four).mayBackUp(new ClientId(1), true));
+
+        assertThatThrownBy(ClusterChange.of(granted).replaceReplica(id(3), 3, "host", 9, keyOf(5))::next)
+                .hasMessageContaining("mayBackUp");
+    }
+
+    @Test
     void severalThingsChangeAtOnce() {
         ClusterConfig next = begun(
                 four,
