@@ -15,7 +15,6 @@
   <description>The replication protocols as pure state machines, and the public API</description>
 
   <properties>
-    <module.name>dev.quorate.core</module.name>
     <test.tier>4</test.tier>
   </properties>
 

@@ -14,10 +14,6 @@
   <name>${project.artifactId}</name>
   <description>Digests, signatures and keys</description>
 
-  <properties>
-    <module.name>dev.quorate.crypto</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -14,10 +14,6 @@
   <name>${project.artifactId}</name>
   <description>Netty: framing, TLS, connections; the runtime that drives a replica and a client</description>
 
-  <properties>
-    <module.name>dev.quorate.transport</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -37,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
+      <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

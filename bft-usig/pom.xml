@@ -14,10 +14,6 @@
   <name>${project.artifactId}</name>
   <description>The trusted counter of MinBFT: its abstraction</description>
 
-  <properties>
-    <module.name>dev.quorate.usig</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -147,7 +147,7 @@
                   <rules>
                     <requireReleaseVersion/>
                     <requireMavenVersion>
-                      <version>[3.8.1,4)</version>
+                      <version>[3.10,4)</version>
                       <message>Release with Maven 3, because Maven 4 publishes other POMs.</message>
                     </requireMavenVersion>
                     <requireProperty>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Faster signatures by native code, on machines that run it</description>
 
-  <properties>
-    <module.name>dev.quorate.crypto.corretto</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

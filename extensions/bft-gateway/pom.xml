@@ -16,7 +16,6 @@
   <description>Replicated objects over HTTP and JSON, for programs in any language</description>
 
   <properties>
-    <module.name>dev.quorate.gateway</module.name>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Metrics, health and a page about clusters, over HTTP</description>
 
-  <properties>
-    <module.name>dev.quorate.monitor</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

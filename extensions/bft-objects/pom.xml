@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Plain Java objects as replicated services, and ready-made ones</description>
 
-  <properties>
-    <module.name>dev.quorate.objects</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -89,7 +85,7 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <excludes>
+              <excludes combine.children="append">
                 <exclude>**/ObjectSimulation.java</exclude>
               </excludes>
             </configuration>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Commands that set up, watch and change clusters, for any program</description>
 
-  <properties>
-    <module.name>dev.quorate.operator</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Keeps the map of a service in RocksDB, so that it may be larger than the heap</description>
 
-  <properties>
-    <module.name>dev.quorate.state.rocksdb</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>Records what replicas do, and shows it as a space-time diagram</description>
 
-  <properties>
-    <module.name>dev.quorate.trace</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

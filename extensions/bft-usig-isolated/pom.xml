@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>A USIG in a process of its own, behind a Unix domain socket: the example of a custom USIG</description>
 
-  <properties>
-    <module.name>dev.quorate.usig.isolated</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>A USIG in a TPM 2.0</description>
 
-  <properties>
-    <module.name>dev.quorate.usig.tpm</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

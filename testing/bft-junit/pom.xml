@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>A JUnit extension that runs a cluster of real replicas in the test's process</description>
 
-  <properties>
-    <module.name>dev.quorate.junit</module.name>
-  </properties>
-
   <!-- The tests of bft-transport use this module, so it cannot depend on that one. Its tests with replicas are there. -->
   <dependencies>
     <dependency>

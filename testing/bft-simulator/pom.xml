@@ -16,7 +16,6 @@
   <description>A whole cluster in one thread on virtual time, from one seed</description>
 
   <properties>
-    <module.name>dev.quorate.simulator</module.name>
     <test.tier>4</test.tier>
   </properties>
 

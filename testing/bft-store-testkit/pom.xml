@@ -15,10 +15,6 @@
   <name>${project.artifactId}</name>
   <description>The tests that every store has to pass, for whoever writes one</description>
 
-  <properties>
-    <module.name>dev.quorate.store.testkit</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

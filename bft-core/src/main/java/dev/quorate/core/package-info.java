@@ -48,7 +48,5 @@
  * <p>{@linkplain dev.quorate.core.receipt Receipts}, {@linkplain dev.quorate.core.timer timers},
  * {@linkplain dev.quorate.core.wrapper service wrappers} and {@linkplain dev.quorate.core.storage stores} have packages of their
  * own.
- *
- * <p>API level: stable.
  */
 package dev.quorate.core;

@@ -1,6 +1,2 @@
-/**
- * Digests, signatures, keys and directory locks: the lowest layer, which knows nothing of replication.
- *
- * <p>API level: stable.
- */
+/** Digests, signatures, keys and directory locks: the lowest layer, which knows nothing of replication. */
 package dev.quorate.crypto;

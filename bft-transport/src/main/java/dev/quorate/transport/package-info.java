@@ -1,6 +1,2 @@
-/**
- * The default runtime, which runs replicas and clients on Netty and handles framing, TLS and connections.
- *
- * <p>API level: stable.
- */
+/** The default runtime, which runs replicas and clients on Netty and handles framing, TLS and connections. */
 package dev.quorate.transport;

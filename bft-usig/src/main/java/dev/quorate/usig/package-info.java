@@ -7,7 +7,5 @@
  * implementation has to pass.
  *
  * <p>Names in this API call a USIG's <em>generation</em> its {@code epoch}. It is unrelated to the cluster's epochs.
- *
- * <p>API level: stable.
  */
 package dev.quorate.usig;

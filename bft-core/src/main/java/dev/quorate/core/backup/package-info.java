@@ -25,7 +25,5 @@
  * Checksums find accidents. Against forgery, the checker's configuration vouches for the certificate, and the certificate's root
  * for the state. A forger can still drop the end of the tail, or replace the service files: only the digest of the whole file, kept
  * elsewhere, shows that.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.backup;

@@ -8,7 +8,5 @@
  * before the first call are taken from the running JVM, and the {@code Heap} decides which of them are state that nothing saves.
  *
  * <p>The check looks for mistakes, and is no sandbox. Its verdict is local, so no replicated result may depend on it.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.check;

@@ -1,6 +1,4 @@
 /**
  * How a replica judges its own {@linkplain dev.quorate.core.ReplicaHealth health}. The protocols do not depend on it.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.health;

@@ -1,7 +1,5 @@
 /**
  * What only the stores of earlier releases need: see docs/internals/storage-format.md. Only the runtime uses this package, when it opens a
  * store and puts a replica together. The rules of the protocols do not depend on anything here.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.legacy;

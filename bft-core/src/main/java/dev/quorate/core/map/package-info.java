@@ -6,7 +6,5 @@
  *
  * <p>{@link dev.quorate.core.map.Tree} and {@link dev.quorate.core.map.Node} define the digests, which all replicas must agree on.
  * The other classes keep nodes in a {@link dev.quorate.core.storage.StateEngine}, which is each replica's own affair.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.map;

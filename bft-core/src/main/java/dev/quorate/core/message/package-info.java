@@ -10,7 +10,5 @@
  *   <li>Add it to {@code WireFixture.messages()}, {@code WireGenerators} and {@code golden-frames.properties}, which all tests
  *       of messages use.
  * </ol>
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.message;

@@ -6,7 +6,5 @@
  * <p>{@code Streams} manages the life cycle of a message with a UI. It is <i>waiting</i> until it is <i>handled</i> in
  * its turn. Then it is <i>remembered</i> until its stream's start passes it. It is <i>durable</i> while a restart would
  * find it. {@code Sender} decides whether it counts.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.minbft;

@@ -7,7 +7,5 @@
  *   <li>That root covers the root of the map.
  *   <li>The map's nodes name their children by digest. The checker runs the proof's query on them.
  * </ol>
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.proof;

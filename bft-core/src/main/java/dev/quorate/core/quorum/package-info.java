@@ -1,6 +1,2 @@
-/**
- * How many replicas it takes: quorum sizes, and the counting of votes.
- *
- * <p>API level: internal.
- */
+/** How many replicas it takes: quorum sizes, and the counting of votes. */
 package dev.quorate.core.quorum;

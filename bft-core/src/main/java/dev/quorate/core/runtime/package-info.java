@@ -1,6 +1,4 @@
 /**
  * The integration points for a runtime, which provides threads, sockets and clocks for this module's state machines.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.runtime;

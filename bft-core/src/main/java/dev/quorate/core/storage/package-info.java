@@ -93,7 +93,5 @@
  *   <li>Only an unreported tail is cut: the mark and every later entry say what was reported.
  *   <li>The mark survives: only one of its blocks is written between two syncs, and a status counts once both have it.
  * </ol>
- *
- * <p>API level: stable.
  */
 package dev.quorate.core.storage;

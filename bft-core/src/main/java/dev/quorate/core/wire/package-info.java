@@ -13,7 +13,5 @@
  *
  * <p>The protocols accept only a {@link dev.quorate.core.wire.Verified}. The validator makes it from received bytes. Otherwise
  * it is made from a message that is the replica's own, or verified already.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.wire;

@@ -1,7 +1,5 @@
 /**
  * Base classes for wrapping a service, for example to check or count its calls. Extend {@link ForwardingService}, or
  * {@link ServiceWrapper} if the wrapper adds to the replicated state.
- *
- * <p>API level: stable.
  */
 package dev.quorate.core.wrapper;

@@ -1,6 +1,2 @@
-/**
- * External keys in an ssh-agent.
- *
- * <p>API level: internal.
- */
+/** External keys in an ssh-agent. */
 package dev.quorate.crypto.agent;

@@ -16,9 +16,12 @@ public final class Plugins {
      * on a thread of a pool, the context class loader does not see the jars of a web application or of a nested jar. Then come
      * those that only the context class loader sees: Quorate may be shared by several applications.
      *
+     * <p>The module of the interface must declare that it {@code uses} it. Otherwise the module path leaves its plug-ins out.
+     *
      * @throws java.util.ServiceConfigurationError from the stream, if an implementation cannot be loaded
      */
     public static <T> Stream<T> of(Class<T> type) {
+        Plugins.class.getModule().addUses(type);
         Set<Class<?>> seen = new HashSet<>();
         return Stream.of(type.getClassLoader(), Thread.currentThread().getContextClassLoader())
                 .filter(loader -> sees(loader, type))

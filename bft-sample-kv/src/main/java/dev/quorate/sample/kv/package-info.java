@@ -1,6 +1,2 @@
-/**
- * The sample: a replicated key-value store, its client and its command line.
- *
- * <p>API level: stable.
- */
+/** The sample: a replicated key-value store, its client and its command line. */
 package dev.quorate.sample.kv;

@@ -1,7 +1,5 @@
 /**
  * Authenticated channels between the members of a cluster: TLS, the HELLO exchange, framing, bounded queues, and
  * reconnection. Applications do not use this package.
- *
- * <p>API level: internal.
  */
 package dev.quorate.transport.channel;

@@ -1,6 +1,2 @@
-/**
- * Runs a client's state machine on Netty: its connections, timers and futures.
- *
- * <p>API level: internal.
- */
+/** Runs a client's state machine on Netty: its connections, timers and futures. */
 package dev.quorate.transport.client;

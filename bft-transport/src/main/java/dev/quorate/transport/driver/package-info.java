@@ -6,7 +6,5 @@
  *
  * <p>While the replica thread sleeps, an event loop may stand in for it, under a lock: see {@code ReplicaLoop}. So code marked
  * "for the replica thread" runs on one thread at a time, but not always on the same one.
- *
- * <p>API level: internal.
  */
 package dev.quorate.transport.driver;

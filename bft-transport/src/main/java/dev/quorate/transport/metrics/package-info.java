@@ -1,6 +1,2 @@
-/**
- * The metrics that the Netty runtime collects.
- *
- * <p>API level: stable.
- */
+/** The metrics that the Netty runtime collects. */
 package dev.quorate.transport.metrics;

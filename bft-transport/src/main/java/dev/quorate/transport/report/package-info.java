@@ -1,6 +1,4 @@
 /**
  * What a replica or a client tells its operator and its application: counters, logs, Byzantine replicas, listeners.
- *
- * <p>API level: internal.
  */
 package dev.quorate.transport.report;

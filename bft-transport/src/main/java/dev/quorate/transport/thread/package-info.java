@@ -1,6 +1,2 @@
-/**
- * Threads and pools that know nothing of replication.
- *
- * <p>API level: internal.
- */
+/** Threads and pools that know nothing of replication. */
 package dev.quorate.transport.thread;

@@ -10,7 +10,5 @@
  * replicas, put the USIG out of their reach. Nor do they notice when the whole directory is replaced by an older copy and the
  * replica's log with it, or when a copy runs elsewhere (a restored or cloned machine): begin a new generation after restoring a
  * backup.
- *
- * <p>API level: internal.
  */
 package dev.quorate.usig.software;

@@ -1,6 +1,2 @@
-/**
- * Serves replicated objects over HTTP and JSON: see docs/build/gateway.md.
- *
- * <p>API level: stable.
- */
+/** Serves replicated objects over HTTP and JSON: see docs/build/gateway.md. */
 package dev.quorate.gateway;

@@ -1,6 +1,2 @@
-/**
- * Monitoring for replicas and clusters: Prometheus metrics, health probes and a web dashboard.
- *
- * <p>API level: stable.
- */
+/** Monitoring for replicas and clusters: Prometheus metrics, health probes and a web dashboard. */
 package dev.quorate.monitor;

@@ -11,7 +11,6 @@ import dev.quorate.objects.call.RecordedCall;
 import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.NotRolledBack;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.journal.JournalEntry;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -54,7 +53,7 @@ public final class ObjectClient {
     /**
      * Creates a proxy for a replicated object.
      *
-     * @throws dev.quorate.objects.UnfitException if the interface cannot be called; the message names each offending method
+     * @throws UnfitException if the interface cannot be called; the message names each offending method
      */
     public static <T> T of(Class<T> type, BftClient client) {
         return of(type, type, client);
@@ -103,7 +102,7 @@ public final class ObjectClient {
      * Returns the result of the first call with a {@link CallKey}, or null for a void method.
      *
      * @throws Exception the exception that the call threw
-     * @throws dev.quorate.objects.UnfitException unless the interface has exactly one method of that name. Retry the call instead
+     * @throws UnfitException unless the interface has exactly one method of that name. Retry the call instead
      */
     public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
         byte[] result = RecordedCall.replyOf(outcome);
@@ -121,7 +120,7 @@ public final class ObjectClient {
      * Returns the arguments of a call in the journal, in the types that the interface has today. They are renamed, converted and given
      * defaults like stored data.
      *
-     * @throws dev.quorate.objects.UnfitException if the entry is a timer or a malformed call, or does not fit the interface.
+     * @throws UnfitException if the entry is a timer or a malformed call, or does not fit the interface.
      *     {@link DecodedCall} reads any entry
      * @since 2.0
      */
@@ -163,7 +162,7 @@ public final class ObjectClient {
     /**
      * Returns the key of a timer in the journal, converted like {@linkplain #argumentsOf(Class, JournalEntry) an argument}.
      *
-     * @throws dev.quorate.objects.UnfitException if the entry is no timer, a recovery refused it, or its key has another type
+     * @throws UnfitException if the entry is no timer, a recovery refused it, or its key has another type
      * @since 2.0
      */
     @SuppressWarnings("unchecked") // Class.cast would refuse a primitive type.

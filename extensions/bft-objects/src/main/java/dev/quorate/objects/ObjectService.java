@@ -15,7 +15,6 @@ import dev.quorate.core.StateView;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.call.Call;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.hosting.HostedObject;
 import dev.quorate.objects.hosting.HostedObjects;
 import dev.quorate.objects.hosting.ObjectTimers;
@@ -90,7 +89,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * @param type the interface that clients call
      * @param object creates an instance in its initial state; called immediately, for each restored state, and to roll back a
      *     call
-     * @throws dev.quorate.objects.UnfitException if it cannot be replicated; the message names each offending method and field
+     * @throws UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
         return new ObjectService(new HostedObjects(new RootBridge())).and(type, object);
@@ -123,7 +122,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * Records each call that is not {@link ReadOnly}, and each timer, in a {@link dev.quorate.objects.journal.Journal}. To change the rules
      * of a running service, call this again with a new service version. Call only before the service starts.
      *
-     * @throws dev.quorate.objects.UnfitException if these are the first rules, and do not set {@code keptFor}
+     * @throws UnfitException if these are the first rules, and do not set {@code keptFor}
      */
     public ObjectService withJournal(JournalRules rules) {
         objects.add(rules);
@@ -200,7 +199,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * rolling upgrade, use {@link #requireSideBySideWith}.
      *
      * @param earlier the {@link #description} of that version
-     * @throws dev.quorate.objects.UnfitException if the versions are incompatible; the message names each offending method and
+     * @throws UnfitException if the versions are incompatible; the message names each offending method and
      *     field, and the remedy
      */
     public void requireCompatibleWith(String earlier) {
@@ -217,7 +216,7 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      *
      * @param earlier the {@link #description} of the earlier code
      * @param serviceVersion the service version in effect during the upgrade
-     * @throws dev.quorate.objects.UnfitException if the versions are incompatible; the message names each offending method and
+     * @throws UnfitException if the versions are incompatible; the message names each offending method and
      *     field, and the remedy
      */
     public void requireSideBySideWith(String earlier, int serviceVersion) {

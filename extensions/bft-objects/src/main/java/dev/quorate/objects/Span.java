@@ -1,7 +1,6 @@
 package dev.quorate.objects;
 
 import dev.quorate.objects.codec.KeyCodec;
-import dev.quorate.objects.codec.UnfitException;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package dev.quorate.objects;
 
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.table.Table;
 import java.util.Objects;
 

@@ -1,7 +1,6 @@
 package dev.quorate.objects;
 
 import dev.quorate.core.ClientId;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.table.Table;
 import java.time.Instant;
 import java.util.Map;

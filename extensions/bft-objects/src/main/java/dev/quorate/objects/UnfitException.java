@@ -4,11 +4,11 @@ package dev.quorate.objects;
  * Thrown when a class or a value cannot be replicated. The message names the method or the field, and says what to do instead. It
  * is usually thrown when a service or a proxy is created, before anything runs.
  */
-public abstract class UnfitException extends IllegalArgumentException {
+public final class UnfitException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    /** Creates the exception. For use by the library only. */
-    protected UnfitException(String message) {
+    /** For the library only. Within a call, the message becomes the replicated result, so it must never be reworded. */
+    public UnfitException(String message) {
         super(message);
     }
 }

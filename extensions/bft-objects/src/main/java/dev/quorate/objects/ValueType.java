@@ -15,7 +15,6 @@ public abstract class ValueType<V> {
                 && generic.getRawType() == ValueType.class) {
             return generic.getActualTypeArguments()[0];
         }
-        throw new dev.quorate.objects.codec.UnfitException(
-                "a ValueType needs its type argument, as in new ValueType<List<String>>() {}");
+        throw new UnfitException("a ValueType needs its type argument, as in new ValueType<List<String>>() {}");
     }
 }

@@ -21,7 +21,5 @@
  *   <dd>{@link LocalClient} runs a service in a unit test. {@link ObjectSimulation} runs it under faults, optionally with a
  *       {@link Workload}.
  * </dl>
- *
- * <p>API level: stable.
  */
 package dev.quorate.objects;

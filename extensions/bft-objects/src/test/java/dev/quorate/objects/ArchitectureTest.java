@@ -40,7 +40,8 @@ class ArchitectureTest {
                     // One check serves objects and byte-level services.
                     .or(nameMatching("dev.quorate.core.check.(ServiceCheck|EntryPoints|ClassFiles)"))
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
-                    .or(nameMatching("dev.quorate.core.runtime.(Blocking|Fates)"))
+                    .or(nameMatching("dev.quorate.core.(runtime.(Blocking|Fates|ClientView)|client.Failures)"))
+                    .or(nameMatching("dev.quorate.crypto.(plugin.Plugins|threads.Schedulers)"))
                     // An EntryProof has the same text form as the core's proofs.
                     .or(nameMatching("dev.quorate.core.proof.ProofText"))
                     // For LocalClient.open, which reuses the core's replay.

@@ -9,7 +9,6 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
 import dev.quorate.objects.call.Signature;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.evolution.Dropped;
 import dev.quorate.objects.evolution.KnownAs;
 import java.io.ByteArrayInputStream;

@@ -8,7 +8,6 @@ import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.objects.Accounts.OverdrawnException;
 import dev.quorate.objects.Accounts.UnknownAccountException;
 import dev.quorate.objects.call.Signature;
-import dev.quorate.objects.codec.UnfitException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -7,7 +7,6 @@ import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limits;
 import dev.quorate.objects.codec.NotRolledBack;
-import dev.quorate.objects.codec.UnfitException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

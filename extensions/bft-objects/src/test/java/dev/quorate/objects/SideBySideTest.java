@@ -3,7 +3,6 @@ package dev.quorate.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.evolution.SinceVersion;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,2 @@
-/**
- * Operator commands that create, monitor and reconfigure clusters of any service.
- *
- * <p>API level: internal, except for {@link dev.quorate.operator.OperatorCommand}, which is stable.
- */
+/** Operator commands that create, monitor and reconfigure clusters of any service. */
 package dev.quorate.operator;

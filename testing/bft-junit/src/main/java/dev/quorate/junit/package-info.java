@@ -1,6 +1,2 @@
-/**
- * Runs real replicas of a service in a test's process: see {@link dev.quorate.junit.TestCluster}.
- *
- * <p>API level: stable.
- */
+/** Runs real replicas of a service in a test's process: see {@link dev.quorate.junit.TestCluster}. */
 package dev.quorate.junit;

@@ -1,6 +1,2 @@
-/**
- * The deterministic simulator: a whole cluster in one thread on virtual time, from one seed.
- *
- * <p>API level: stable.
- */
+/** The deterministic simulator: a whole cluster in one thread on virtual time, from one seed. */
 package dev.quorate.simulator;

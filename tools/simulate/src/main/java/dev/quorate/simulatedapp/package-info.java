@@ -15,7 +15,5 @@
  *   <li>With operators, a call halts the replicas, and all processes end before the recovery. An auditor then reads the whole journal,
  *       which does not expire in these runs, and waits for every timer.
  * </ul>
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulatedapp;

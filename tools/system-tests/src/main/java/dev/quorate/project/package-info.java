@@ -1,6 +1,2 @@
-/**
- * Has only tests: those of rules that span all modules.
- *
- * <p>API level: internal.
- */
+/** Has only tests: those of rules that span all modules. */
 package dev.quorate.project;

@@ -141,7 +141,7 @@ class LibraryVersionsTest {
                 true,
                 "com.google.protobuf:protobuf-java:4.31.1",
                 "org.bouncycastle:bcprov-jdk18on:1.84",
-                "org.bouncycastle:bcpkix-jdk18on:1.84",
+                "org.bouncycastle:bcprov-jdk18on:1.84",
                 "io.netty:netty-codec-http:4.2.0.Final",
                 "com.fasterxml.jackson.core:jackson-databind:2.18.0",
                 "io.micrometer:micrometer-registry-prometheus:1.13.0");

@@ -131,7 +131,8 @@ class ReleaseTest {
                     .isEqualTo(VERSION);
         }
         assertThat(entries(base + "-sources.jar")).anyMatch(entry -> entry.matches("dev/quorate/.*\\.java"));
-        assertThat(entries(base + "-javadoc.jar")).anyMatch(entry -> entry.matches(".*dev/quorate/.*\\.html"));
+        assertThat(entries(base + "-javadoc.jar"))
+                .anyMatch(entry -> entry.matches("dev\\.quorate.*/module-summary.html"));
     }
 
     private static List<String> publishedModules() {

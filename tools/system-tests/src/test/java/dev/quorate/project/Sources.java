@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The Java sources of Quorate's modules. */
@@ -47,6 +49,16 @@ final class Sources {
         }
         modules.remove("tools"); // Only a parent.
         return modules;
+    }
+
+    /** The packages in a descriptor's first block of exports. Later ones are for hooks, or for other modules of Quorate. */
+    static Set<String> stablePackages() {
+        return modules().values().stream()
+                .map(module -> module.resolve("src/main/java/module-info.java"))
+                .filter(Files::exists)
+                .flatMap(file -> groups("\\n\\n((?: +exports [\\w.]+;\\n)+)", read(file)).stream())
+                .flatMap(block -> groups("exports (.+);", block).stream())
+                .collect(Collectors.toSet());
     }
 
     /** Quorate's own sources in that folder of each module, such as {@code src/main/java}. */

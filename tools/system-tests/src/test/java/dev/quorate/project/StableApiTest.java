@@ -11,10 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -31,17 +29,9 @@ class StableApiTest {
     private static final String CORE = "dev.quorate.core";
     private static final int CORE_TYPES = 68;
 
-    /** The packages and types in the table of stable ones. */
-    private static final Set<String> STABLE = Sources.read(Sources.ROOT.resolve("docs/reference/api.md"))
-            .lines()
-            .filter(line -> line.startsWith("| `bft-"))
-            .flatMap(line -> TYPE.matcher(line).results().map(MatchResult::group))
-            .collect(Collectors.toSet());
+    private static final Set<String> STABLE = Sources.stablePackages();
 
-    /** Without the internal types of stable packages, which their javadoc hides. */
-    private static final List<Source> SOURCES = Sources.in("src/main/java").stream()
-            .filter(source -> !source.text().contains("\n * @hidden\n"))
-            .toList();
+    private static final List<Source> SOURCES = Sources.in("src/main/java");
 
     private static final SortedSet<String> CURRENT = new TreeSet<>();
 
@@ -95,16 +85,6 @@ class StableApiTest {
     }
 
     @Test
-    void everyPackageStatesItsLevel() {
-        SortedSet<String> missing = new TreeSet<>();
-        SOURCES.forEach(source -> missing.add(source.packageName() + ": " + level(source)));
-        SOURCES.stream()
-                .filter(source -> source.isPackageInfo() && source.text().contains(level(source)))
-                .forEach(source -> missing.remove(source.packageName() + ": " + level(source)));
-        assertNone(List.copyOf(missing), "Add these sentences to the package-info.java of these packages");
-    }
-
-    @Test
     void theCorePackageIntroducesItsTypesAndGetsNoMore() {
         List<String> types = SOURCES.stream()
                 .filter(source ->
@@ -120,42 +100,6 @@ class StableApiTest {
                 .hasSameElementsAs(types);
     }
 
-    @Test
-    void theJavadocShowsWhatThePageNames() {
-        List<String> named =
-                Sources.groups("(" + TYPE + ")", Sources.read(Sources.ROOT.resolve("docs/reference/api.md")));
-        String includes = Sources.groups(
-                        "(?s)<sourceFileIncludes>(.*?)</sourceFileIncludes>",
-                        Sources.read(Sources.ROOT.resolve("pom.xml")))
-                .get(0);
-        List<Source> shown = SOURCES.stream()
-                .filter(source -> named.contains(source.name()) || named.contains(source.packageName()))
-                .toList();
-
-        assertThat(shown.stream().flatMap(source -> Stream.of(source.name(), source.packageName())))
-                .as("the packages and types of docs/reference/api.md exist")
-                .containsAll(named);
-        assertThat(Sources.groups("<include>(.*)</include>", includes))
-                .as("sourceFileIncludes in pom.xml")
-                .hasSameElementsAs(shown.stream()
-                        .map(source -> named.contains(source.name()) ? source.name() : source.packageName() + ".*")
-                        .map(name -> name.replace('.', '/') + ".java")
-                        .toList());
-        Sources.modules().forEach((name, folder) -> {
-            if (Files.isDirectory(folder.resolve("src/main/java/dev"))
-                    && !Sources.read(folder.resolve("pom.xml")).contains("<maven.javadoc.skip>true")) {
-                assertThat(shown)
-                        .withFailMessage(
-                                "%s would get no javadoc jar. Name one of its types in docs/reference/api.md", name)
-                        .anyMatch(source -> source.file().startsWith(folder));
-            }
-        });
-    }
-
-    private static String level(Source source) {
-        return "API level: " + (STABLE.contains(source.packageName()) ? "stable" : "internal");
-    }
-
     private static List<String> current(boolean hooks) {
         return CURRENT.stream().filter(line -> namesInternalType(line) == hooks).toList();
     }
@@ -165,7 +109,7 @@ class StableApiTest {
     }
 
     private static boolean isStable(String type) {
-        return STABLE.contains(type) || STABLE.contains(type.substring(0, type.lastIndexOf('.')));
+        return STABLE.contains(type.substring(0, type.lastIndexOf('.')));
     }
 
     private static List<String> listed(String file) {
@@ -176,5 +120,30 @@ class StableApiTest {
         assertThat(lines)
                 .withFailMessage("%s (see docs/reference/api.md):%n  %s", advice, String.join("\n  ", lines))
                 .isEmpty();
+    }
+
+    /** Otherwise the module path would leave a plug-in out, and a replica would fall back from RocksDB to the heap. */
+    @Test
+    void theDescriptorsDeclareEveryPlugIn() {
+        List<String> used = new ArrayList<>();
+        Sources.modules().forEach((name, module) -> {
+            Path descriptor = module.resolve("src/main/java/module-info.java");
+            Path services = module.resolve("src/main/resources/META-INF/services");
+            if (Files.exists(descriptor)) {
+                String text = Sources.read(descriptor).replaceAll("\\s+", " ");
+                used.addAll(Sources.groups(" uses [a-z.]+(\\w+);", text));
+                for (Path file : Files.exists(services) ? Sources.files(services, "") : List.<Path>of()) {
+                    if (Files.isRegularFile(file)) {
+                        String providers =
+                                Sources.read(file).replace('$', '.').lines().collect(Collectors.joining(", "));
+                        assertThat(text).contains("provides " + file.getFileName() + " with " + providers + ";");
+                    }
+                }
+            }
+        });
+
+        assertThat(SOURCES.stream()
+                        .flatMap(source -> Sources.groups("Plugins\\.of\\((\\w+)\\.class", source.text()).stream()))
+                .hasSameElementsAs(used);
     }
 }

@@ -1,6 +1,2 @@
-/**
- * Keys, a service and time limits for all of Quorate's tests that use sockets, threads or processes.
- *
- * <p>API level: internal.
- */
+/** Keys, a service and time limits for all of Quorate's tests that use sockets, threads or processes. */
 package dev.quorate.testing;

@@ -1,6 +1,4 @@
 /**
  * The guard for logs of release 0.2, whose calls may have another effect today: see docs/operate/earlier-versions.md.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.backup.legacy;

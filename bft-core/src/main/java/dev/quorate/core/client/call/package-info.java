@@ -1,6 +1,2 @@
-/**
- * A client's calls, from their start to their end.
- *
- * <p>API level: internal.
- */
+/** A client's calls, from their start to their end. */
 package dev.quorate.core.client.call;

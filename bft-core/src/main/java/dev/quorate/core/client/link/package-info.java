@@ -1,6 +1,2 @@
-/**
- * What a client knows about its links to the replicas, and the flow control for their answers.
- *
- * <p>API level: internal.
- */
+/** What a client knows about its links to the replicas, and the flow control for their answers. */
 package dev.quorate.core.client.link;

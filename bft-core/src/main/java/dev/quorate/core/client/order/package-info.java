@@ -1,6 +1,2 @@
-/**
- * Has calls ordered, as the requests of a session.
- *
- * <p>API level: internal.
- */
+/** Has calls ordered, as the requests of a session. */
 package dev.quorate.core.client.order;

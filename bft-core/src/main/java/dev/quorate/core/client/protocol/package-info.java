@@ -1,6 +1,2 @@
-/**
- * Assembles a client's parts, dispatches its events, and decides when each call starts.
- *
- * <p>API level: internal.
- */
+/** Assembles a client's parts, dispatches its events, and decides when each call starts. */
 package dev.quorate.core.client.protocol;

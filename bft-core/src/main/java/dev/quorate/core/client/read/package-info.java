@@ -1,6 +1,2 @@
-/**
- * Fast and local reads, whose answers are not ordered.
- *
- * <p>API level: internal.
- */
+/** Fast and local reads, whose answers are not ordered. */
 package dev.quorate.core.client.read;

@@ -1,6 +1,2 @@
-/**
- * Waits for changes in the map.
- *
- * <p>API level: internal.
- */
+/** Waits for changes in the map. */
 package dev.quorate.core.client.watch;

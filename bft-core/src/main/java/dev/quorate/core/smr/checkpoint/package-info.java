@@ -1,7 +1,5 @@
 /**
  * Makes checkpoints and collects the votes that make them stable. A replica that is too far behind fetches the state at
  * one from its peers.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.smr.checkpoint;

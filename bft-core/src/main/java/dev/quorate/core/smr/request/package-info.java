@@ -1,6 +1,2 @@
-/**
- * Sends replies and large answers to clients.
- *
- * <p>API level: internal.
- */
+/** Sends replies and large answers to clients. */
 package dev.quorate.core.smr.request;

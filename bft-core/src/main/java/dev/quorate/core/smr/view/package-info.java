@@ -1,6 +1,2 @@
-/**
- * Moves from view to view when enough replicas ask for it.
- *
- * <p>API level: internal.
- */
+/** Moves from view to view when enough replicas ask for it. */
 package dev.quorate.core.smr.view;

@@ -1,6 +1,2 @@
-/**
- * The file system operations that a store needs, abstracted so that they can be simulated.
- *
- * <p>API level: stable.
- */
+/** The file system operations that a store needs, abstracted so that they can be simulated. */
 package dev.quorate.core.storage.disk;

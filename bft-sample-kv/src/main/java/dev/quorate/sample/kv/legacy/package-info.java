@@ -1,6 +1,4 @@
 /**
  * How earlier releases kept the store's entries, and how these move to the map. A new service needs nothing like it.
- *
- * <p>API level: internal.
  */
 package dev.quorate.sample.kv.legacy;

@@ -1,6 +1,2 @@
-/**
- * What a gateway offers: its routes, its errors and their description. Nothing here knows a socket.
- *
- * <p>API level: internal.
- */
+/** What a gateway offers: its routes, its errors and their description. Nothing here knows a socket. */
 package dev.quorate.gateway.api;

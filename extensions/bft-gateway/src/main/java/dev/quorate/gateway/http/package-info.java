@@ -1,6 +1,2 @@
-/**
- * The server: who may call, how much it holds, and how long it waits.
- *
- * <p>API level: internal.
- */
+/** The server: who may call, how much it holds, and how long it waits. */
 package dev.quorate.gateway.http;

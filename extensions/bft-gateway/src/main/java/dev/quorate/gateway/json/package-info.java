@@ -1,6 +1,2 @@
-/**
- * The JSON of Java's types, and its schemas.
- *
- * <p>API level: internal.
- */
+/** The JSON of Java's types, and its schemas. */
 package dev.quorate.gateway.json;

@@ -1,6 +1,6 @@
 package dev.quorate.objects.call;
 
-import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.UnfitException;
 import java.lang.reflect.Method;
 import java.util.Set;
 

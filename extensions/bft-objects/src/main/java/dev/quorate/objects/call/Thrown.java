@@ -1,10 +1,10 @@
 package dev.quorate.objects.call;
 
 import com.google.protobuf.CodedOutputStream;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
 import java.io.IOException;
 import java.lang.reflect.Constructor;

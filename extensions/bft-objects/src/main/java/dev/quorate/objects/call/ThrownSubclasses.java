@@ -1,8 +1,8 @@
 package dev.quorate.objects.call;
 
 import com.google.protobuf.CodedOutputStream;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.UnknownCaseException;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.codec.Warnings;

@@ -1,6 +1,2 @@
-/**
- * The methods of replicated interfaces, and the bytes of their calls, replies and exceptions.
- *
- * <p>API level: internal.
- */
+/** The methods of replicated interfaces, and the bytes of their calls, replies and exceptions. */
 package dev.quorate.objects.call;

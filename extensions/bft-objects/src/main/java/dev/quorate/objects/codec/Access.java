@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

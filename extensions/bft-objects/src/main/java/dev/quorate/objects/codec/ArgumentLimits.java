@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;

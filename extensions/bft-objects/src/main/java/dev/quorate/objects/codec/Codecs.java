@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Container.OfCollection;
 import dev.quorate.objects.codec.Container.OfMap;
 import dev.quorate.objects.evolution.ConvertedBy;

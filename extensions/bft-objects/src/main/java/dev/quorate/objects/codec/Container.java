@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,7 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
+
 /** Limits the defaults in the arguments of one call, which take memory but none of the client's bytes. */
 public final class DefaultsBudget {
     /** Counts nothing, because no component is that old. */

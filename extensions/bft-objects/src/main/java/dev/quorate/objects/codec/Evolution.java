@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Shape.Kind;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.quorate.objects.codec;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.runtime.ClientView;
+import dev.quorate.objects.UnfitException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

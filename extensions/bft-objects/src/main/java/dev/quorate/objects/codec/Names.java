@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.evolution.Dropped;
 import dev.quorate.objects.evolution.KnownAs;
 import java.lang.reflect.AnnotatedElement;

@@ -2,6 +2,7 @@ package dev.quorate.objects.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.quorate.objects.UnfitException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

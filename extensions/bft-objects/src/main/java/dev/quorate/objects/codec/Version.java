@@ -1,5 +1,6 @@
 package dev.quorate.objects.codec;
 
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.RecordComponent;

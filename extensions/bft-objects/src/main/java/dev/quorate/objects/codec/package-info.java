@@ -1,6 +1,2 @@
-/**
- * The bytes of arguments, results and states: by their declared types, and equal for equal values.
- *
- * <p>API level: internal.
- */
+/** The bytes of arguments, results and states: by their declared types, and equal for equal values. */
 package dev.quorate.objects.codec;

@@ -1,11 +1,11 @@
 package dev.quorate.objects.hosting;
 
 import dev.quorate.core.message.CrossCheck;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.call.Methods;
 import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.GrownEnums;
 import dev.quorate.objects.codec.Shape;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.codec.Warnings;
 import dev.quorate.objects.table.Tables;

@@ -5,7 +5,7 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.NumberRanges;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Versions;
-import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.journal.JournalRules;
 import java.util.List;
 import java.util.Map;

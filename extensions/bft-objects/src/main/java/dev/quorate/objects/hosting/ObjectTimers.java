@@ -13,7 +13,7 @@ import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.StoredTimers;
-import dev.quorate.objects.codec.UnfitException;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.table.Layout;
 import dev.quorate.objects.table.Schedule;
 import dev.quorate.objects.table.Table;

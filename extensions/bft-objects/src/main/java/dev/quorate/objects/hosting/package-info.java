@@ -1,6 +1,4 @@
 /**
  * Runs the objects of a service at a replica: checks access, calls methods, fires timers, records the journal and saves fields.
- *
- * <p>API level: internal.
  */
 package dev.quorate.objects.hosting;

@@ -1,6 +1,2 @@
-/**
- * Shows calls and states without the classes of their service.
- *
- * <p>API level: internal.
- */
+/** Shows calls and states without the classes of their service. */
 package dev.quorate.objects.inspect;

@@ -1,6 +1,2 @@
-/**
- * The journal of a service of replicated objects: who called what, when, and with which outcome.
- *
- * <p>API level: stable.
- */
+/** The journal of a service of replicated objects: who called what, when, and with which outcome. */
 package dev.quorate.objects.journal;

@@ -1,6 +1,2 @@
-/**
- * Runs a service without a cluster, for unit tests and for replaying a journal.
- *
- * <p>API level: internal.
- */
+/** Runs a service without a cluster, for unit tests and for replaying a journal. */
 package dev.quorate.objects.local;

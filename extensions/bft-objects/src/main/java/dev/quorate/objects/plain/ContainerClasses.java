@@ -1,8 +1,8 @@
 package dev.quorate.objects.plain;
 
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Container;
 import dev.quorate.objects.codec.Container.Order;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.plain.StateField.Filling;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

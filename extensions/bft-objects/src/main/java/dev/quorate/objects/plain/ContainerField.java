@@ -1,6 +1,7 @@
 package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
@@ -10,7 +11,6 @@ import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.Shape;
 import dev.quorate.objects.codec.Trees;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
 import dev.quorate.objects.plain.MutableParts.TreeShape;
 import java.io.IOException;

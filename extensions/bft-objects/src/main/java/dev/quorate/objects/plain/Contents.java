@@ -2,8 +2,8 @@ package dev.quorate.objects.plain;
 
 import com.google.protobuf.CodedOutputStream;
 import dev.quorate.crypto.Digest;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.plain.MutableParts.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,10 +1,10 @@
 package dev.quorate.objects.plain;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Container.Order;
 import dev.quorate.objects.codec.Trees;
-import dev.quorate.objects.codec.UnfitException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;

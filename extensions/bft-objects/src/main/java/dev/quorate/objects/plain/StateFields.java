@@ -1,12 +1,12 @@
 package dev.quorate.objects.plain;
 
 import dev.quorate.core.SnapshotReader;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Access;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.Shape;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.codec.Version;
 import java.io.IOException;
 import java.lang.reflect.Field;

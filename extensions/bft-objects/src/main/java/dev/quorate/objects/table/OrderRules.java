@@ -1,10 +1,10 @@
 package dev.quorate.objects.table;
 
 import dev.quorate.objects.StoredOrder;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.call.Signature;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.KeyCodec;
-import dev.quorate.objects.codec.UnfitException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -1,6 +1,4 @@
 /**
  * The entries of stored collections: where they lie in the service's map, and how replicas and clients read them.
- *
- * <p>API level: internal.
  */
 package dev.quorate.objects.table;

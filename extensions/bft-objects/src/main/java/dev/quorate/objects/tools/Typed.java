@@ -2,12 +2,12 @@ package dev.quorate.objects.tools;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.BftClient;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
 import dev.quorate.objects.codec.Losses;
 import dev.quorate.objects.codec.Shape;
-import dev.quorate.objects.codec.UnfitException;
 import dev.quorate.objects.tools.Refusal.Why;
 import dev.quorate.objects.tools.ToolboxCalls.Use;
 import dev.quorate.objects.tools.ToolboxCalls.Value;

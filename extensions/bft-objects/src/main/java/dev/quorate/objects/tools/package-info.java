@@ -1,6 +1,2 @@
-/**
- * Ready-made replicated objects: {@link dev.quorate.objects.tools.Toolbox}.
- *
- * <p>API level: stable.
- */
+/** Ready-made replicated objects: {@link dev.quorate.objects.tools.Toolbox}. */
 package dev.quorate.objects.tools;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.evolution.ConvertedBy;
 import dev.quorate.objects.evolution.Dropped;
 import dev.quorate.objects.evolution.KnownAs;

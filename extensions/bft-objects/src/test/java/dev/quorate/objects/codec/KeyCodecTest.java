@@ -2,6 +2,7 @@ package dev.quorate.objects.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.objects.UnfitException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;

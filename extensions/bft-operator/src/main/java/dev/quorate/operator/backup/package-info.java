@@ -1,6 +1,2 @@
-/**
- * The commands that take, check and restore backups, and verify stores.
- *
- * <p>API level: internal.
- */
+/** The commands that take, check and restore backups, and verify stores. */
 package dev.quorate.operator.backup;

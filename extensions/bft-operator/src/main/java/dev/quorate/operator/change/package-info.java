@@ -1,6 +1,2 @@
-/**
- * The commands that change a running cluster, and collect the signatures for that.
- *
- * <p>API level: internal.
- */
+/** The commands that change a running cluster, and collect the signatures for that. */
 package dev.quorate.operator.change;

@@ -1,6 +1,2 @@
-/**
- * Commands that check receipts and proofs, and export the journal.
- *
- * <p>API level: internal.
- */
+/** Commands that check receipts and proofs, and export the journal. */
 package dev.quorate.operator.inspect;

@@ -1,6 +1,2 @@
-/**
- * The command that runs a replica.
- *
- * <p>API level: internal.
- */
+/** The command that runs a replica. */
 package dev.quorate.operator.replica;

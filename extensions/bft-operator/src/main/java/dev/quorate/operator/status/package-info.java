@@ -1,6 +1,2 @@
-/**
- * The commands that show how a running cluster is doing.
- *
- * <p>API level: internal.
- */
+/** The commands that show how a running cluster is doing. */
 package dev.quorate.operator.status;

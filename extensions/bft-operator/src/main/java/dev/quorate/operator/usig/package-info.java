@@ -1,6 +1,2 @@
-/**
- * The commands that enrol and check the USIGs of MinBFT.
- *
- * <p>API level: internal.
- */
+/** The commands that enrol and check the USIGs of MinBFT. */
 package dev.quorate.operator.usig;

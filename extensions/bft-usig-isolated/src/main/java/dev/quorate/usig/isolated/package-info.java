@@ -10,7 +10,5 @@
  *
  * <p><b>What it does not protect against.</b> An attacker who is root or the USIG's user, or a rollback of the whole directory
  * that the replica's log does not reveal. These call for a hardware counter.
- *
- * <p>API level: internal.
  */
 package dev.quorate.usig.isolated;

@@ -5,7 +5,5 @@
  * <p>{@link dev.quorate.usig.tpm.Layout} describes the objects in the TPM, {@link dev.quorate.usig.tpm.Certifier} creates
  * certificates, and {@link dev.quorate.usig.tpm.TpmVerifier} checks them. Commands, structures and constants have the names of
  * the TCG's TPM 2.0 Library specification, parts 2 and 3.
- *
- * <p>API level: internal.
  */
 package dev.quorate.usig.tpm;

@@ -1,6 +1,2 @@
-/**
- * What every run has to keep to: one checker for each invariant, and a checker for linearizability.
- *
- * <p>API level: internal.
- */
+/** What every run has to keep to: one checker for each invariant, and a checker for linearizability. */
 package dev.quorate.simulator.check;

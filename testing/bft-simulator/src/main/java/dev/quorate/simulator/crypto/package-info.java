@@ -1,6 +1,2 @@
-/**
- * Signatures for simulations: fast, and worthless outside of one.
- *
- * <p>API level: internal.
- */
+/** Signatures for simulations: fast, and worthless outside of one. */
 package dev.quorate.simulator.crypto;

@@ -4,7 +4,5 @@
  * <p>A {@code Recording} holds the calls of one run. {@code Replayer} repeats them on a single service, and then fires its pending
  * timers. {@code Comparison} has child JVMs do the same, each as another {@code Machine} and with an {@code ObjectCopy} of the
  * service's factory.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.determinism;

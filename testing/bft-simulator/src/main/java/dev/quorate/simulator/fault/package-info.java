@@ -1,6 +1,4 @@
 /**
  * Which faults a run has: drawn from its seed, listed beforehand, so that a run can be repeated with fewer of them.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.fault;

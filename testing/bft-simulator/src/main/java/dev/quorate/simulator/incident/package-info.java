@@ -18,7 +18,5 @@
  * <p>In MinBFT, Byzantine replicas can make one side of a divergence stable. The remedy then starts from that checkpoint, or the
  * run ends if only they hold its state. These runs reconfigure only limits and addresses, and have no watches, twins or
  * volatile counters. Backups and new stores are real temporary files, which never suffer a power failure.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.incident;

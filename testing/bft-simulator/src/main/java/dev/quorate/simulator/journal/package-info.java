@@ -1,6 +1,2 @@
-/**
- * What happens in a run, one record for each event: for the digest, for people, and for whoever wants to listen.
- *
- * <p>API level: internal.
- */
+/** What happens in a run, one record for each event: for the digest, for people, and for whoever wants to listen. */
 package dev.quorate.simulator.journal;

@@ -1,6 +1,2 @@
-/**
- * What makes a run repeatable: one seed, virtual time, a total order of events, and a digest of all of them.
- *
- * <p>API level: internal.
- */
+/** What makes a run repeatable: one seed, virtual time, a total order of events, and a digest of all of them. */
 package dev.quorate.simulator.kernel;

@@ -1,6 +1,2 @@
-/**
- * The rare situations that a campaign has to reach, and how a run detects them.
- *
- * <p>API level: internal.
- */
+/** The rare situations that a campaign has to reach, and how a run detects them. */
 package dev.quorate.simulator.situation;

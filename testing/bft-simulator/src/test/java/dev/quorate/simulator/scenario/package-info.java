@@ -1,6 +1,4 @@
 /**
  * Scripted runs, in which a test controls messages, delays and crashes to stage histories that random runs would not find.
- *
- * <p>API level: stable.
  */
 package dev.quorate.simulator.scenario;

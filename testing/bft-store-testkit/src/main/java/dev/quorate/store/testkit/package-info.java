@@ -1,7 +1,5 @@
 /**
  * The contract of a replica's store as tests. To run them all on your implementation, extend
  * {@link dev.quorate.store.testkit.ReplicaStoreContract} and specify how the store is opened.
- *
- * <p>API level: stable.
  */
 package dev.quorate.store.testkit;

@@ -1,7 +1,5 @@
 /**
  * The contract of a USIG as tests. To run them all on your implementation, extend
  * {@link dev.quorate.usig.testkit.UsigContract} and supply the provider.
- *
- * <p>API level: stable.
  */
 package dev.quorate.usig.testkit;

@@ -1,6 +1,4 @@
 /**
  * Measures durable writes of the sample store beside etcd ({@code compare-etcd}) or another build ({@code compare-cost}).
- *
- * <p>API level: internal.
  */
 package dev.quorate.benchmark.compare;

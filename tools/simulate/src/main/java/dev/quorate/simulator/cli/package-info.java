@@ -1,6 +1,2 @@
-/**
- * The command line of the simulator.
- *
- * <p>API level: internal.
- */
+/** The command line of the simulator. */
 package dev.quorate.simulator.cli;

@@ -18,7 +18,5 @@
  * <p>Session openings, view-change requests, ticks and a new epoch's first view are never disturbed. After the last round, the
  * Byzantine replica falls silent and the network becomes timely, but lost messages stay lost. Within a virtual minute, all
  * requests and a new one must complete, and correct replicas must execute the same batches. Any exception is a violation too.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.explore;

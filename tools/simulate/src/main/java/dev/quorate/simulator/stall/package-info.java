@@ -13,7 +13,5 @@
  * <p>Work has <i>stalled</i> if no correct replica's timeout reaches a new maximum for {@code 3n} tenures, which covers endless
  * views, cycles of views and timeouts stuck at their limit. A stall or a failed replica is reported with only the rules needed to
  * cause it.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.stall;

@@ -4,7 +4,5 @@
  *
  * <p>In the cost model, signatures nested in a message are free, so view changes look cheaper than they are. Signatures take 64
  * bytes, like Ed25519's, and a checksum replaces SHA-256 to save time.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.steady;

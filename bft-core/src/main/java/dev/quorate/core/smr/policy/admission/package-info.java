@@ -1,6 +1,2 @@
-/**
- * Keeps requests until they are ordered, and decides whose request goes next.
- *
- * <p>API level: internal.
- */
+/** Keeps requests until they are ordered, and decides whose request goes next. */
 package dev.quorate.core.smr.policy.admission;

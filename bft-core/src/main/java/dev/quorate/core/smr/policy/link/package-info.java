@@ -1,6 +1,4 @@
 /**
  * Estimates what a link has lost and how fast it is, and decides whom a replica or client asks for what it lacks.
- *
- * <p>API level: internal.
  */
 package dev.quorate.core.smr.policy.link;

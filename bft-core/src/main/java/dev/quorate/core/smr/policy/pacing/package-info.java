@@ -1,6 +1,2 @@
-/**
- * Decides how much the primary proposes, and when it heads for a checkpoint.
- *
- * <p>API level: internal.
- */
+/** Decides how much the primary proposes, and when it heads for a checkpoint. */
 package dev.quorate.core.smr.policy.pacing;

@@ -1,6 +1,2 @@
-/**
- * Decides what a replica repeats, forwards or reports in each status interval.
- *
- * <p>API level: internal.
- */
+/** Decides what a replica repeats, forwards or reports in each status interval. */
 package dev.quorate.core.smr.policy.periodic;

@@ -1,6 +1,2 @@
-/**
- * Decides whether the primary is too slow.
- *
- * <p>API level: internal.
- */
+/** Decides whether the primary is too slow. */
 package dev.quorate.core.smr.policy.primary;

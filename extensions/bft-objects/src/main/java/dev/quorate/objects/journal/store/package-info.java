@@ -1,6 +1,2 @@
-/**
- * How the journal lies in the service's map, and how its pages travel.
- *
- * <p>API level: internal.
- */
+/** How the journal lies in the service's map, and how its pages travel. */
 package dev.quorate.objects.journal.store;

@@ -1,6 +1,2 @@
-/**
- * What a Toolbox needs from its machine, so that a simulation can run it on virtual time.
- *
- * <p>API level: internal.
- */
+/** What a Toolbox needs from its machine, so that a simulation can run it on virtual time. */
 package dev.quorate.objects.tools.host;

@@ -4,7 +4,5 @@
  *
  * <p>A <em>plain</em> message is well-formed, and is about the view and the positions at hand. It may still be false. An
  * <em>odd</em> message departs from a plain one in a named way. The search offers all of them, and the simulator draws some.
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.byzantine.grammar;

@@ -13,7 +13,5 @@
  *   <li>No signature or UI is verified: a forgery is a message that its correct sender never sent. If a {@code Scenario} takes a
  *       replica's identity, that replica may have sent anything.
  * </ul>
- *
- * <p>API level: internal.
  */
 package dev.quorate.simulator.check.local;

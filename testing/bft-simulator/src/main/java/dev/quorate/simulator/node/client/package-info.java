@@ -1,6 +1,2 @@
-/**
- * The clients of a run: what they ask for, and their driver in virtual time.
- *
- * <p>API level: internal.
- */
+/** The clients of a run: what they ask for, and their driver in virtual time. */
 package dev.quorate.simulator.node.client;

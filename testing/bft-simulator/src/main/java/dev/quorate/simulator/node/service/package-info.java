@@ -1,6 +1,2 @@
-/**
- * Wrappers that give the service of a run a map, a large state, large results or mistakes.
- *
- * <p>API level: internal.
- */
+/** Wrappers that give the service of a run a map, a large state, large results or mistakes. */
 package dev.quorate.simulator.node.service;

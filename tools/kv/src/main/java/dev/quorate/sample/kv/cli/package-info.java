@@ -1,6 +1,4 @@
 /**
  * The command line of the sample: {@link dev.quorate.sample.kv.cli.Main} and one class for each of the store's commands.
- *
- * <p>API level: internal.
  */
 package dev.quorate.sample.kv.cli;

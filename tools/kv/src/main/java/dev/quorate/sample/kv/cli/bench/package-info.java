@@ -1,6 +1,2 @@
-/**
- * {@code kv bench}: its load, its measurements and its reports.
- *
- * <p>API level: internal.
- */
+/** {@code kv bench}: its load, its measurements and its reports. */
 package dev.quorate.sample.kv.cli.bench;

@@ -1,6 +1,2 @@
-/**
- * {@code kv demo} and {@code kv play}, which show a cluster under faults.
- *
- * <p>API level: internal.
- */
+/** {@code kv demo} and {@code kv play}, which show a cluster under faults. */
 package dev.quorate.sample.kv.cli.demo;
