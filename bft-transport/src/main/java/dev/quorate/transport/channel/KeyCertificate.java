@@ -9,10 +9,7 @@ import dev.quorate.crypto.Signer;
 import dev.quorate.crypto.custody.ExternalSigner;
 import dev.quorate.crypto.files.KeyFiles;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -26,16 +23,21 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1GeneralizedTime;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1UTCTime;
 import org.bouncycastle.asn1.BERTags;
-import org.bouncycastle.asn1.edec.EdECObjectIdentifiers;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.TBSCertificate;
 import org.bouncycastle.asn1.x509.Time;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 
 /**
  * A member's key in the form that TLS needs: a JDK private key and a self-signed certificate.
@@ -57,6 +59,7 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
      */
     private static final String KEYS = "SunEC";
 
+    private static final AlgorithmIdentifier ED25519 = new AlgorithmIdentifier(new ASN1ObjectIdentifier("1.3.101.112"));
     private static final X500Name NAME = new X500Name("CN=quorate");
     private static final Time ALWAYS = time(BERTags.UTC_TIME, "700101000000Z");
 
@@ -93,10 +96,18 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
             throws GeneralSecurityException, IOException {
         byte[] spki = Arrays.copyOf(SPKI_PREFIX, SPKI_PREFIX.length + KEY_BYTES);
         System.arraycopy(key, 0, spki, SPKI_PREFIX.length, KEY_BYTES);
-        byte[] encoded = new X509v3CertificateBuilder(
-                        NAME, BigInteger.ONE, ALWAYS, NEVER, NAME, SubjectPublicKeyInfo.getInstance(spki))
-                .build(new DerSigner(signature))
-                .getEncoded();
+        V3TBSCertificateGenerator fields = new V3TBSCertificateGenerator();
+        fields.setSerialNumber(new ASN1Integer(1));
+        fields.setSignature(ED25519);
+        fields.setIssuer(NAME);
+        fields.setStartDate(ALWAYS);
+        fields.setEndDate(NEVER);
+        fields.setSubject(NAME);
+        fields.setSubjectPublicKeyInfo(SubjectPublicKeyInfo.getInstance(spki));
+        TBSCertificate content = fields.generateTBSCertificate();
+        // These bytes start with an ASN.1 tag, unlike any protocol message.
+        DERBitString signed = new DERBitString(signature.apply(content.getEncoded(ASN1Encoding.DER)));
+        byte[] encoded = new DERSequence(new ASN1Encodable[] {content, ED25519, signed}).getEncoded();
         X509Certificate certificate = (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
         return new PlatformCertificate(
@@ -121,30 +132,5 @@ public record KeyCertificate(PrivateKey privateKey, X509Certificate certificate)
             return Optional.empty();
         }
         return Optional.of(Bytes.wrap(Arrays.copyOfRange(spki, SPKI_PREFIX.length, spki.length)));
-    }
-
-    /** Signs the certificate's bytes, which start with an ASN.1 tag, unlike any protocol message. */
-    private static final class DerSigner implements ContentSigner {
-        private final UnaryOperator<byte[]> signature;
-        private final ByteArrayOutputStream content = new ByteArrayOutputStream();
-
-        DerSigner(UnaryOperator<byte[]> signature) {
-            this.signature = signature;
-        }
-
-        @Override
-        public AlgorithmIdentifier getAlgorithmIdentifier() {
-            return new AlgorithmIdentifier(EdECObjectIdentifiers.id_Ed25519);
-        }
-
-        @Override
-        public OutputStream getOutputStream() {
-            return content;
-        }
-
-        @Override
-        public byte[] getSignature() {
-            return signature.apply(content.toByteArray());
-        }
     }
 }

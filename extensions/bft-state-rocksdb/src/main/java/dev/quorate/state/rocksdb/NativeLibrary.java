@@ -1,9 +1,9 @@
 package dev.quorate.state.rocksdb;
 
 import dev.quorate.crypto.files.Scratch;
-import java.beans.Statement;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.foreign.Arena;
+import java.lang.foreign.SymbolLookup;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -71,22 +71,18 @@ final class NativeLibrary {
 
     /**
      * Java unloads a library with its class loader. But RocksDB's threads go on, and its copies share static data, so a later deployment
-     * would crash. A library belongs to the class that calls {@code System.load}. So a class of Java itself loads the same file by a second
-     * name, which only counts a reference. Where that fails, a shutdown hook holds on to the application's class loader.
+     * would crash. A lookup in the global arena holds one more reference for good. Where that fails,
+     * a shutdown hook holds on to the application's class loader.
      */
-    @SuppressWarnings("ReferenceEquality") // Class loaders have only their identity.
+    @SuppressWarnings({"ReferenceEquality", "restricted"}) // Class loaders have only their identity.
     private static void keepLoaded(Optional<Path> unpacked) {
         if (unpacked.isEmpty() && RocksDB.class.getClassLoader() != NativeLibrary.class.getClassLoader()) {
             return; // The library belongs to the server, and an earlier deployment has loaded it.
         }
         try {
             Path library = unpacked.orElseThrow(() -> new IOException("the application has loaded the library itself"));
-            Path link = Files.createLink(library.resolveSibling("kept-" + library.getFileName()), library);
-            new Statement(System.class, "load", new Object[] {
-                        link.toAbsolutePath().toString()
-                    })
-                    .execute();
-        } catch (Exception | LinkageError e) {
+            var _ = SymbolLookup.libraryLookup(library, Arena.global());
+        } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
                     "The application's class loader is retained until the JVM exits, to keep RocksDB loaded: {}",
                     e.toString());
