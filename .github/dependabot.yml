@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /starter]
+    directories: [/, /starter, /docs/examples/spring-boot]
     schedule:
       interval: weekly
     groups:
@@ -11,13 +11,12 @@ updates:
       # pom.xml says why these stay behind.
       - dependency-name: com.google.protobuf:*
         update-types: [version-update:semver-major, version-update:semver-minor]
-      - dependency-name: com.google.errorprone:*
       - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
       - dependency-name: net.jqwik:*
         update-types: [version-update:semver-major, version-update:semver-minor]
       # Replicas parse the signed configurations in a log of level 7 with it, so its verdicts on unusual texts must stay the same.
       - dependency-name: org.snakeyaml:snakeyaml-engine
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/toolchain]
     schedule:
       interval: weekly

@@ -13,12 +13,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchain
       - name: List the libraries that the modules run with
         run: mvn -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom -DoutputFormat=json
-      - run: go run github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.3.8 scan source --lockfile target/bom.json
+      - run: go run github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.8.1 scan source --lockfile target/bom.json

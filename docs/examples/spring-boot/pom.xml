@@ -25,6 +25,11 @@
     <finalName>visits</finalName>
     <plugins>
       <plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId></plugin>
+      <!-- RocksDB is native code. -->
+      <plugin><artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive><manifestEntries>
+          <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+        </manifestEntries></archive></configuration></plugin>
     </plugins>
   </build>
 </project>

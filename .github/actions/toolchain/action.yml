@@ -1,0 +1,22 @@
+name: toolchain
+description: Installs Java 25, Maven 3.10 and Node.js 26. The runner's own Maven and Node.js are older.
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v6
+      with:
+        distribution: temurin
+        java-version: 25
+        cache: maven
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 26
+    - shell: bash
+      env:
+        VERSION: 3.10.3
+      run: |
+        # The runner's Maven may only download the right one, so it must not see the project.
+        cd "$RUNNER_TEMP"
+        mvn -B -q dependency:unpack -Dartifact="org.apache.maven:apache-maven:$VERSION:tar.gz:bin" -DoutputDirectory=maven
+        echo "$RUNNER_TEMP/maven/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
