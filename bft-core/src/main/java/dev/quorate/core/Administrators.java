@@ -1,7 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.crypto.PublicKey;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
@@ -25,7 +25,7 @@ public record Administrators(int threshold, List<PublicKey> keys) {
         if (keys.size() > MAX_KEYS) {
             throw new IllegalArgumentException("there may be " + MAX_KEYS + " administrators, not " + keys.size());
         }
-        if (new HashSet<>(keys).size() < keys.size()) {
+        if (new LinkedHashSet<>(keys).size() < keys.size()) {
             throw new IllegalArgumentException("an administrator's key appears twice");
         }
     }

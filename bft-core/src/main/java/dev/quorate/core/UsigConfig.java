@@ -2,7 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.usig.UsigIdentity;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +23,7 @@ public record UsigConfig(String provider, Map<String, String> settings, List<Usi
     public UsigConfig {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         identities = List.copyOf(identities);
-        Set<UsigIdentity> distinct = new HashSet<>();
+        Set<UsigIdentity> distinct = new LinkedHashSet<>();
         for (int id = 0; id < identities.size(); id++) {
             UsigIdentity identity = identities.get(id);
             if (!identity.provider().equals(provider)) {

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -203,11 +204,11 @@ public final class ClusterConfigYaml {
             return Recoveries.NONE;
         }
         Map<?, ?> given = map(root.get(RECOVERIES), RECOVERIES);
-        requireKeys(given, RECOVERIES, Set.of("since", "checkpoints"));
+        requireKeys(given, RECOVERIES, List.of("since", "checkpoints"));
         SortedMap<Long, SequenceNumber> checkpoints = new TreeMap<>();
         for (Object entry : list(given, "checkpoints")) {
             Map<?, ?> one = map(entry, RECOVERIES);
-            requireKeys(one, RECOVERIES, Set.of("epoch", "position"));
+            requireKeys(one, RECOVERIES, List.of("epoch", "position"));
             checkpoints.put(number(one, "epoch", RECOVERIES), new SequenceNumber(number(one, "position", RECOVERIES)));
         }
         return new Recoveries(number(given, "since", RECOVERIES), checkpoints);
@@ -234,7 +235,7 @@ public final class ClusterConfigYaml {
         }
         String what = "administrators";
         Map<?, ?> given = map(root.get(what), what);
-        requireKeys(given, what, Set.of("threshold", "keys"));
+        requireKeys(given, what, List.of("threshold", "keys"));
         List<PublicKey> keys = new ArrayList<>();
         for (Object key : list(given, "keys")) {
             keys.add(new PublicKey(scheme, hex(Collections.singletonMap("key", key), "key", what)));
@@ -248,7 +249,7 @@ public final class ClusterConfigYaml {
         }
         String what = "epoch";
         Map<?, ?> given = map(root.get(what), what);
-        requireKeys(given, what, Set.of("number", "renewals", "begin", "state"));
+        requireKeys(given, what, List.of("number", "renewals", "begin", "state"));
         long number = number(given, "number", what);
         long renewals = given.containsKey("renewals") ? number(given, "renewals", what) : 0;
         return given.containsKey("begin")
@@ -306,7 +307,7 @@ public final class ClusterConfigYaml {
         for (Object entry : list(root, "replicas")) {
             String what = "replicas[" + replicas.size() + "]";
             Map<?, ?> replica = map(entry, what);
-            requireKeys(replica, what, Set.of("id", "address", "key", "usig", "number"));
+            requireKeys(replica, what, List.of("id", "address", "key", "usig", "number"));
             int id = integer(replica, "id", what);
             String address = string(replica, "address", what);
             PublicKey key = new PublicKey(scheme, hex(replica, "key", what));
@@ -413,7 +414,7 @@ public final class ClusterConfigYaml {
         throw error(what + ": " + key + " is missing, or not a whole number");
     }
 
-    private void requireKeys(Map<?, ?> map, String what, Set<String> known) {
+    private void requireKeys(Map<?, ?> map, String what, Collection<String> known) {
         if (versions.isOfLaterRelease()) {
             return; // Clients keep working without the new keys. Replicas refuse the level itself.
         }

@@ -7,7 +7,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SignatureScheme;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ public final class MemberRules {
     }
 
     public static void requireDistinctNames(List<ClientInfo> clients, Versions versions) {
-        Set<String> names = new HashSet<>();
+        Set<String> names = new LinkedHashSet<>();
         clients.stream().flatMap(client -> client.name().stream()).forEach(name -> {
             if (!versions.has(Versions.Feature.CLIENT_NAMES)) {
                 throw new IllegalArgumentException("a client's name needs level 4: raise the level first");
@@ -39,8 +39,8 @@ public final class MemberRules {
     }
 
     public static void requireDistinct(SignatureScheme scheme, List<ReplicaInfo> replicas, List<ClientInfo> clients) {
-        Set<PublicKey> keys = new HashSet<>();
-        Set<Integer> numbers = new HashSet<>();
+        Set<PublicKey> keys = new LinkedHashSet<>();
+        Set<Integer> numbers = new LinkedHashSet<>();
         for (int i = 0; i < replicas.size(); i++) {
             ReplicaInfo replica = replicas.get(i);
             if (replica.id().value() != i) {
@@ -52,7 +52,7 @@ public final class MemberRules {
             }
             requireUsable(scheme, replica.key(), replica.id().toString(), keys);
         }
-        Set<ClientId> ids = new HashSet<>();
+        Set<ClientId> ids = new LinkedHashSet<>();
         for (ClientInfo client : clients) {
             if (!ids.add(client.id())) {
                 throw new IllegalArgumentException(client.id() + " appears twice");

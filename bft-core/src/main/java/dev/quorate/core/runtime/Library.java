@@ -3,10 +3,11 @@ package dev.quorate.core.runtime;
 import dev.quorate.core.ConfigException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -68,7 +69,7 @@ public enum Library {
             "io.micrometer.core.instrument.MeterRegistry",
             "io.micrometer.prometheusmetrics.PrometheusConfig");
 
-    private static final Set<Library> WARNED_OF = ConcurrentHashMap.newKeySet();
+    private static final Set<Library> WARNED_OF = Collections.synchronizedSet(EnumSet.noneOf(Library.class));
 
     private final String artifacts;
     private final String oldest;

@@ -10,7 +10,7 @@ import dev.quorate.crypto.InvalidKeyException;
 import dev.quorate.crypto.PublicKey;
 import dev.quorate.crypto.SharedKey;
 import dev.quorate.crypto.SignatureScheme;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +44,7 @@ public final class ClientKeys implements Predicate<Envelope> {
     /** The shared keys of replica {@code self}, whose own key is {@code identity}. */
     public static ClientKeys of(ClusterConfig config, ReplicaId self, Identity identity) {
         SignatureScheme scheme = SignatureScheme.named(config.signatureScheme());
-        Map<ClientId, PublicKey> clients = new HashMap<>();
+        Map<ClientId, PublicKey> clients = new LinkedHashMap<>();
         for (ClientInfo client : config.clients()) {
             clients.put(client.id(), client.key());
         }

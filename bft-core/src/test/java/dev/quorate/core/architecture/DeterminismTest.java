@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
@@ -14,6 +15,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,31 +52,101 @@ class DeterminismTest {
             "java.util.stream.Collectors.(to(|Unmodifiable)(Set|Map)|groupingBy|partitioningBy)",
             ".*[.]parallel(Stream)?");
 
+    private static final Pattern HASH_TABLES = anyOf(UNORDERED.pattern(), "java.util.concurrent.ConcurrentHashMap.*");
+
+    /** The methods of a hash table that do not show its order. */
+    private static final Pattern LOOKUPS = anyOf(
+            "<init>",
+            "get",
+            "getOrDefault",
+            "contains",
+            "containsKey",
+            "add",
+            "put",
+            "putIfAbsent",
+            "computeIfAbsent",
+            "remove",
+            "size",
+            "isEmpty");
+
+    /** Each entry excuses the calls from one method to one other. */
     private static final Map<String, String> HARMLESS = Map.ofEntries(
-            Map.entry("Address -> InetAddress", "it parses a literal, and asks no name server"),
-            Map.entry("Administrators -> HashSet", "it only looks for duplicates"),
-            Map.entry("MemberRules -> HashSet", "the same"),
-            Map.entry("UsigConfig -> HashSet", "the same"),
-            Map.entry("ClientKeys -> HashMap", "it only looks keys up"),
-            Map.entry("SignatureChecker -> HashMap", "the same"),
-            Map.entry("ClusterConfigYaml -> Set", "the same, for the names of fields"),
-            Map.entry("SharedSignature -> Map", "it fills an EnumMap"),
-            Map.entry("Limits -> Map", "the same"),
-            Map.entry("ClientKeys -> ConcurrentHashMap", "a cache that the validating threads share"),
-            Map.entry("SignatureChecker -> AtomicReferenceArray", "the same"),
-            Map.entry("SignatureChecker -> LongAdder", "a metric"),
-            Map.entry("SharedSignature -> ThreadLocal", "a cache for each of those threads"),
-            Map.entry("KeyChange -> AtomicInteger", "a local counter"),
-            Map.entry("Library -> Logger", "it warns once of an untested library"),
-            Map.entry("Library -> ConcurrentHashMap", "the same"),
-            Map.entry("Library -> LoggerFactory", "the same"));
+            Map.entry(
+                    "Address.canonicalHost -> InetAddress.getByName(String)",
+                    "it parses a literal, and asks no name server"),
+            Map.entry("Address.canonicalHost -> InetAddress.getHostAddress()", "it prints that literal"),
+            Map.entry("ClientKeys.<init> -> ConcurrentHashMap.<init>()", "a cache that the validating threads share"),
+            Map.entry("SignatureChecker.<init> -> AtomicReferenceArray.<init>(int)", "the same"),
+            Map.entry("SignatureChecker.requireUi -> AtomicReferenceArray.length()", "the same"),
+            Map.entry("SignatureChecker.requireUi -> AtomicReferenceArray.get(int)", "the same"),
+            Map.entry("SignatureChecker.requireUi -> AtomicReferenceArray.set(int, Object)", "the same"),
+            Map.entry("SignatureChecker.requireSignature -> AtomicReferenceArray.length()", "the same"),
+            Map.entry("SignatureChecker.requireSignature -> AtomicReferenceArray.get(int)", "the same"),
+            Map.entry("SignatureChecker.requireSignature -> AtomicReferenceArray.set(int, Object)", "the same"),
+            Map.entry("SignatureChecker.<init> -> LongAdder.<init>()", "a metric"),
+            Map.entry("SignatureChecker.requireUi -> LongAdder.increment()", "the same"),
+            Map.entry("SignatureChecker.requireSignature -> LongAdder.increment()", "the same"),
+            Map.entry("SignatureChecker.count -> LongAdder.sum()", "the same"),
+            Map.entry(
+                    "SharedSignature.<clinit> -> ThreadLocal.withInitial(Supplier)",
+                    "a cache for each validating thread"),
+            Map.entry("SharedSignature.signedWith -> ThreadLocal.get()", "the same"),
+            Map.entry("KeyChange.read -> AtomicInteger.<init>(int)", "a local counter"),
+            Map.entry("KeyChange.read -> AtomicInteger.addAndGet(int)", "the same"),
+            Map.entry("KeyChange.read -> AtomicInteger.get()", "the same"),
+            Map.entry(
+                    "Library.require -> LoggerFactory.getLogger(Class)",
+                    "it warns once of mixed versions of a library"),
+            Map.entry("Library.require -> Logger.warn(String)", "the same"));
 
     @ArchTest
     static void protocolsUseNoClockRandomnessThreadsFilesOrHashOrder(JavaClasses all) {
-        Set<JavaCodeUnit> executed =
-                withCallees(codeIn(all, "message", "quorum", "wire", "smr..", "pbft", "minbft", "client.."));
-        assertThat(uses(executed, CLOCK_OR_RANDOMNESS, THREADS, INPUT_OR_OUTPUT, UNORDERED))
-                .isEqualTo(new TreeSet<>(HARMLESS.keySet()));
+        assertThat(uses(protocolCode(all), CLOCK_OR_RANDOMNESS, THREADS, INPUT_OR_OUTPUT, UNORDERED))
+                .containsExactlyInAnyOrderElementsOf(HARMLESS.keySet());
+    }
+
+    /**
+     * ArchUnit does not see the receiver or the arguments of a call. So a method that may hold an excused table must not iterate over,
+     * print, pass on or return any collection. It may hold one if it creates it, or uses a map or set in a field of that class.
+     */
+    @ArchTest
+    static void excusedHashTablesAreOnlyLookedUp(JavaClasses all) {
+        Set<JavaCodeUnit> holders = protocolCode(all).stream()
+                .filter(code -> calls(code).anyMatch(call -> matches(call, HASH_TABLES)))
+                .flatMap(creator -> Stream.concat(Stream.of(creator), usersOfTablesIn(creator.getOwner())))
+                .collect(Collectors.toSet());
+        assertThat(holders.stream()
+                        .flatMap(DeterminismTest::calls)
+                        .filter(DeterminismTest::mayShowOrder)
+                        .map(DeterminismTest::describe))
+                .isEmpty();
+        assertThat(holders).noneMatch(holder -> isCollection(holder.getRawReturnType()));
+    }
+
+    private static Stream<JavaCodeUnit> usersOfTablesIn(JavaClass type) {
+        return type.getFields().stream()
+                .filter(field ->
+                        isCollection(field.getRawType()) && !field.getRawType().isAssignableTo(List.class))
+                .flatMap(field -> field.getAccessesToSelf().stream())
+                .map(JavaFieldAccess::getOrigin);
+    }
+
+    private static boolean mayShowOrder(JavaCodeUnitAccess<?> call) {
+        List<JavaClass> parameters = call.getTarget().getRawParameterTypes();
+        if (parameters.stream().anyMatch(DeterminismTest::isCollection)) {
+            return true;
+        } else if (isCollection(call.getTargetOwner())) {
+            return !LOOKUPS.matcher(call.getName()).matches();
+        }
+        // The compiler turns the concatenation of an object into String.valueOf.
+        return call.getName().matches("toString|valueOf|append|format|formatted")
+                && (call.getTargetOwner().isEquivalentTo(Object.class)
+                        || parameters.stream()
+                                .anyMatch(type -> type.getBaseComponentType().isEquivalentTo(Object.class)));
+    }
+
+    private static boolean isCollection(JavaClass type) {
+        return type.isAssignableTo(Iterable.class) || type.isAssignableTo(Map.class);
     }
 
     /** The simulator runs them on virtual time, in one thread. */
@@ -83,6 +155,10 @@ class DeterminismTest {
         Pattern ownThreads = anyOf("java.lang.Thread[.].*", "java.util.concurrent.Executors?[.].*");
         assertThat(uses(codeIn(all, "driver.."), CLOCK_OR_RANDOMNESS, ownThreads))
                 .isEmpty();
+    }
+
+    private static Set<JavaCodeUnit> protocolCode(JavaClasses all) {
+        return withCallees(codeIn(all, "message", "quorum", "wire", "smr..", "pbft", "minbft", "client.."));
     }
 
     private static Set<JavaCodeUnit> codeIn(JavaClasses all, String... packages) {
@@ -113,16 +189,26 @@ class DeterminismTest {
         return type.getName().startsWith(CORE) && !type.getName().startsWith(CORE + ".wire.proto");
     }
 
-    /** Names each class of this code, with the class of which it calls a matching method. */
+    /** Describes each call of this code to a matching method. */
     private static Set<String> uses(Set<JavaCodeUnit> code, Pattern... methods) {
         return code.stream()
                 .flatMap(DeterminismTest::calls)
-                .filter(call -> Stream.of(methods)
-                        .anyMatch(its -> its.matcher(call.getTargetOwner().getName() + "." + call.getName())
-                                .matches()))
-                .map(call -> call.getOriginOwner().getSimpleName() + " -> "
-                        + call.getTargetOwner().getSimpleName())
+                .filter(call -> matches(call, methods))
+                .map(DeterminismTest::describe)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static boolean matches(JavaCodeUnitAccess<?> call, Pattern... methods) {
+        String target = call.getTargetOwner().getName() + "." + call.getName();
+        return Stream.of(methods).anyMatch(method -> method.matcher(target).matches());
+    }
+
+    private static String describe(JavaCodeUnitAccess<?> call) {
+        String parameters = call.getTarget().getRawParameterTypes().stream()
+                .map(JavaClass::getSimpleName)
+                .collect(Collectors.joining(", ", "(", ")"));
+        return call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName() + " -> "
+                + call.getTargetOwner().getSimpleName() + "." + call.getName() + parameters;
     }
 
     static Stream<JavaCodeUnitAccess<?>> calls(JavaCodeUnit code) {
