@@ -100,7 +100,7 @@
 (define-fun replaces ((y Step) (x Step)) Bool (ite (and KEEPS_VIEW_RECORD (ofView x))
   (and (ofView y) (ite (= (kind x) NEW-VIEW) (> (view y) (view x)) (>= (view y) (view x))))
   (and (= (kind y) STABLE) (ite (ofView x) (> (position y) (low x)) (>= (position y) (position x))))))
-; Kept by: BaseReplica#discard, pbft.ViewChangeHandler#persistAgain
+; Kept by: LogTruncation#discard, pbft.ViewChangeHandler#persistAgain
 ; Checked by: restarts, pbft.ViewChangeStepsTest#c5TheViewIsStoredAgainBeforeOlderRecordsAreDiscarded
 (fact discard (forall ((k Run) (x Step)) (=> (and (intact k) (earlier (run x) k) (kept x))
   (or (finds k x) (exists ((y Step)) (and (finds k y) (replaces y x)))))))
@@ -151,7 +151,7 @@
 (fact low (forall ((s Step) (x Step)) (and (>= (low s) 0) (=> (and (knows s x) (= (kind x) STABLE)) (<= (position x) (low s))))))
 
 ; The STABLE for h is in the log before all records that depend on it.
-; Kept by: BaseReplica#keepProof, Effects#persistFirst
+; Kept by: LogTruncation#keepProof, Effects#persistFirst
 ; Checked by: durable-first, pbft.ViewChangeStepsTest#theCheckpointOfANewViewIsStoredBeforeIt
 (fact proof-first (forall ((s Step)) (=> (> (low s) 0) (exists ((x Step)) (and (= (kind x) STABLE) (= (position x) (low s))
   (or (knows s x) (and (not STABLE_GOES_FIRST) (= (run x) (run s)))))))))

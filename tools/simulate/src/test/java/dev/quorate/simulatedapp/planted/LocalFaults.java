@@ -150,10 +150,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.STABLE_QUORUM,
                     "the log is discarded too far",
-                    new Edit(
-                            "smr/replica/BaseReplica",
-                            "new Effect.Discard([[parts.window.low()]])",
-                            "parts.window.high()"),
+                    new Edit("smr/replica/LogTruncation", "new Effect.Discard([[window.low()]])", "window.high()"),
                     pbft()),
             new PlantedFault(
                     Invariant.COUNTS_CHECKPOINTS,
@@ -210,7 +207,7 @@ final class LocalFaults {
             new PlantedFault(
                     Invariant.WHOLE_MAPS,
                     "old maps are never released",
-                    new Edit("smr/replica/BaseReplica", "[[parts.mapUpkeep.onDiscarded(parts.window.low());]]", ""),
+                    new Edit("smr/replica/LogTruncation", "[[mapUpkeep.onDiscarded(window.low());]]", ""),
                     pbft(MAP)),
             new PlantedFault(
                     Invariant.EPOCHS,
