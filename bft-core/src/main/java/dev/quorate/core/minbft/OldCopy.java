@@ -1,8 +1,10 @@
 package dev.quorate.core.minbft;
 
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Effects;
 import dev.quorate.core.smr.Mode;
-import dev.quorate.core.smr.replica.ReplicaParts;
+import dev.quorate.core.smr.replica.CurrentMode;
 import dev.quorate.core.wire.Sealer;
 
 /**
@@ -12,13 +14,17 @@ import dev.quorate.core.wire.Sealer;
  * beyond the USIG's counter.
  */
 final class OldCopy {
-    private final ReplicaParts parts;
+    private final ReplicaId self;
     private final Sealer sealer;
+    private final CurrentMode mode;
+    private final Effects effects;
     private long known;
 
-    OldCopy(ReplicaParts parts) {
-        this.parts = parts;
-        this.sealer = parts.sealer;
+    OldCopy(ReplicaId self, Sealer sealer, CurrentMode mode, Effects effects) {
+        this.self = self;
+        this.sealer = sealer;
+        this.mode = mode;
+        this.effects = effects;
     }
 
     /**
@@ -27,12 +33,12 @@ final class OldCopy {
      * @param place the place in this replica's stream that its peers expect next
      */
     void requireCertifiedBefore(long place) {
-        if (place <= known || parts.mode.get() == Mode.REJOINING) {
+        if (place <= known || mode.get() == Mode.REJOINING) {
             return;
         }
         known = place;
         if (place > sealer.counter().orElseThrow().nextPlace()) {
-            parts.effects.add(new Effect.Halt("the other replicas have messages of " + parts.self
+            effects.add(new Effect.Halt("the other replicas have messages of " + self
                     + " that its USIG does not know. Its store and its USIG are an old copy, or it ran "
                     + "elsewhere in the meantime. Delete its store, and restart it to rejoin"));
         }

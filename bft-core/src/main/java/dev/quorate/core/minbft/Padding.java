@@ -1,14 +1,18 @@
 package dev.quorate.core.minbft;
 
 import dev.quorate.core.Limit;
+import dev.quorate.core.Limits;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.MinPrepare;
 import dev.quorate.core.message.MinStatus;
 import dev.quorate.core.message.ReplicaMessage;
+import dev.quorate.core.quorum.QuorumSystem;
+import dev.quorate.core.smr.Readings;
+import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.PositionLog;
+import dev.quorate.core.smr.policy.admission.RequestPool;
 import dev.quorate.core.smr.policy.link.Throughput;
-import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.wire.Verified;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +45,10 @@ final class Padding {
     /** The position at which a peer is stalled, and the first and last ticks at which its STATUS showed that. */
     private record Stall(SequenceNumber executed, long since, long until) {}
 
-    private final ReplicaParts parts;
+    private final QuorumSystem quorums;
+    private final Readings readings;
+    private final RequestPool pool;
+    private final Execution execution;
     private final PositionLog<Slot> log;
     private final Stream own;
     private final long bytesPerTick;
@@ -60,14 +67,24 @@ final class Padding {
 
     private long idleTicks;
 
-    Padding(ReplicaParts parts, PositionLog<Slot> log, Stream own) {
-        this.parts = parts;
+    Padding(
+            Limits limits,
+            QuorumSystem quorums,
+            Readings readings,
+            RequestPool pool,
+            Execution execution,
+            PositionLog<Slot> log,
+            Stream own) {
+        this.quorums = quorums;
+        this.readings = readings;
+        this.pool = pool;
+        this.execution = execution;
         this.log = log;
         this.own = own;
-        long floor = new Throughput(parts.limits, parts.quorums.n()).floorPerTick();
+        long floor = new Throughput(limits, quorums.n()).floorPerTick();
         this.bytesPerTick = Math.max(1, floor / SHARES_OF_FLOOR);
-        this.bytesPerIdleTick = Math.max(bytesPerTick, floor / Math.max(1, parts.quorums.f()));
-        this.stuckTicks = STUCK_TIMEOUTS * parts.limits.ticks(Limit.VIEW_TIMEOUT);
+        this.bytesPerIdleTick = Math.max(bytesPerTick, floor / Math.max(1, quorums.f()));
+        this.stuckTicks = STUCK_TIMEOUTS * limits.ticks(Limit.VIEW_TIMEOUT);
     }
 
     /**
@@ -75,18 +92,18 @@ final class Padding {
      * the whole floor, which every link carries.
      */
     void onTick() {
-        idleTicks = own.next() == lastNext && parts.pool.isEmpty() ? idleTicks + 1 : 0;
+        idleTicks = own.next() == lastNext && pool.isEmpty() ? idleTicks + 1 : 0;
         lastNext = own.next();
         earnedByTicks += idleTicks >= stuckTicks ? bytesPerIdleTick : bytesPerTick;
     }
 
     /** Tracks stalls. A peer is stalled if it executes nothing while it waits for a view or is behind this replica. */
     void onStatus(MinStatus status) {
-        if (!status.waiting() && !parts.execution.executed().isAfter(status.executed())) {
+        if (!status.waiting() && !execution.executed().isAfter(status.executed())) {
             stalls.remove(status.replica());
             return;
         }
-        long now = parts.readings.ticks();
+        long now = readings.ticks();
         Stall before = stalls.get(status.replica());
         long since = before != null && before.executed.equals(status.executed()) ? before.since : now;
         stalls.put(status.replica(), new Stall(status.executed(), since, now));
@@ -135,7 +152,7 @@ final class Padding {
                 && !message.envelope().body().isEmpty()) {
             return log.find(prepare.sequenceNumber())
                     .filter(slot -> slot.hasVotedIn(prepare.view())
-                            || slot.isCommittedIn(prepare.view(), parts.quorums.certificate()))
+                            || slot.isCommittedIn(prepare.view(), quorums.certificate()))
                     .isPresent();
         }
         return true;

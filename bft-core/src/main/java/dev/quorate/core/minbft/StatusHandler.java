@@ -104,7 +104,8 @@ final class StatusHandler implements Retransmission.Progress {
                 .map(stream -> new StreamFetch(parts, stream))
                 .toList();
         this.retransmission = parts.newRetransmission(this);
-        this.padding = new Padding(parts, log, streams.own());
+        this.padding = new Padding(
+                parts.limits, parts.quorums, parts.readings, parts.pool, parts.execution, log, streams.own());
         this.fetching = new BackOff(BackOff.idleTicks(parts.limits));
         this.answerBytes = parts.limits.maxBatchMessageBytes();
     }

@@ -19,7 +19,7 @@ final class MissingBatches {
 
     void fetch() {
         for (Slot slot : state.log.all()) {
-            slot.missing().ifPresent(digest -> state.parts.catchUp.want(slot.sequenceNumber, digest));
+            slot.missing().ifPresent(digest -> state.catchUp.want(slot.sequenceNumber, digest));
         }
     }
 
@@ -32,7 +32,7 @@ final class MissingBatches {
                 .findFirst();
         waitedTicks = first.equals(before) ? waitedTicks + 1 : 0;
         if (waitedTicks >= state.synchronizer.timeoutTicks() / 3) {
-            first.ifPresent(state.parts.catchUp::askPrimary);
+            first.ifPresent(state.catchUp::askPrimary);
         }
     }
 }

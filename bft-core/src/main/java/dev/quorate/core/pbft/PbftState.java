@@ -15,6 +15,7 @@ import dev.quorate.core.smr.execution.CatchUp;
 import dev.quorate.core.smr.execution.Execution;
 import dev.quorate.core.smr.execution.PositionLog;
 import dev.quorate.core.smr.policy.admission.RequestPool;
+import dev.quorate.core.smr.replica.CurrentMode;
 import dev.quorate.core.smr.replica.ReplicaParts;
 import dev.quorate.core.smr.view.Synchronizer;
 import dev.quorate.core.wire.Sealer;
@@ -23,7 +24,6 @@ import java.util.Optional;
 
 /** What the handlers of one replica share. */
 final class PbftState implements CatchUp.Log {
-    final ReplicaParts parts;
     final ReplicaId self;
     final QuorumSystem quorums;
     final Sealer sealer;
@@ -32,12 +32,13 @@ final class PbftState implements CatchUp.Log {
     final RequestPool pool;
     final Execution execution;
     final Checkpoints checkpoints;
+    final CatchUp catchUp;
     final PositionLog<Slot> log;
 
     final Synchronizer synchronizer;
+    private final CurrentMode mode;
 
     PbftState(ReplicaParts parts, PositionLog<Slot> log) {
-        this.parts = parts;
         this.self = parts.self;
         this.quorums = parts.quorums;
         this.sealer = parts.sealer;
@@ -47,6 +48,8 @@ final class PbftState implements CatchUp.Log {
         this.execution = parts.execution;
         this.checkpoints = parts.checkpoints;
         this.synchronizer = parts.synchronizer;
+        this.catchUp = parts.catchUp;
+        this.mode = parts.mode;
         this.log = log;
     }
 
@@ -108,6 +111,6 @@ final class PbftState implements CatchUp.Log {
     }
 
     boolean mayVote() {
-        return parts.mode.permits(Mode.Permission.VOTE);
+        return mode.permits(Mode.Permission.VOTE);
     }
 }

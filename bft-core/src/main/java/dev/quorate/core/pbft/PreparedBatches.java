@@ -8,6 +8,7 @@ import dev.quorate.core.message.PreparedCertificate;
 import dev.quorate.core.message.ViewChange;
 import dev.quorate.core.smr.policy.link.BatchId;
 import dev.quorate.core.smr.policy.link.Fetches;
+import dev.quorate.core.smr.policy.link.Sources;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.crypto.Digest;
 import java.util.Map;
@@ -37,9 +38,9 @@ final class PreparedBatches {
 
     private long waitedTicks;
 
-    PreparedBatches(PbftState state) {
+    PreparedBatches(PbftState state, Sources sources) {
         this.state = state;
-        this.fetches = BatchId.fetches(state.self, state.parts.sources, state.sealer, state.effects);
+        this.fetches = BatchId.fetches(state.self, sources, state.sealer, state.effects);
     }
 
     /** Fetches the missing batches of a VIEW-CHANGE. Returns whether none is missing. */

@@ -6,6 +6,7 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.Message;
 import dev.quorate.core.message.Status;
 import dev.quorate.core.smr.Effect;
+import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.Work;
 import dev.quorate.core.smr.policy.link.InTransit;
 import dev.quorate.core.smr.policy.periodic.Retransmission;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * What a replica sends to peers whose STATUS shows that they are behind; {@link Retransmission} has the rest.
@@ -28,16 +30,25 @@ final class StatusHandler implements Retransmission.Progress {
 
     private final PbftState state;
     private final ViewChangeHandler viewChanges;
+    private final InTransit inTransit;
+    private final Readings readings;
     private final Retransmission retransmission;
     /** The highest position of which something was held when the last interval began. */
     private SequenceNumber openBefore = SequenceNumber.ZERO;
 
     private final Set<ReplicaId> answered = new TreeSet<>();
 
-    StatusHandler(PbftState state, ViewChangeHandler viewChanges) {
+    StatusHandler(
+            PbftState state,
+            ViewChangeHandler viewChanges,
+            InTransit inTransit,
+            Readings readings,
+            Function<Retransmission.Progress, Retransmission> newRetransmission) {
         this.state = state;
         this.viewChanges = viewChanges;
-        this.retransmission = state.parts.newRetransmission(this);
+        this.inTransit = inTransit;
+        this.readings = readings;
+        this.retransmission = newRetransmission.apply(this);
     }
 
     Retransmission retransmission() {
@@ -109,7 +120,7 @@ final class StatusHandler implements Retransmission.Progress {
                 && state.log.after(new SequenceNumber(executed)).stream()
                         .limit(1)
                         .anyMatch(slot -> slot.prepared);
-        return state.parts.inTransit.isLost(
+        return inTransit.isLost(
                 peer.replica(),
                 InTransit.Topic.PEER_PROGRESS,
                 List.of(state.view(), state.synchronizer.isActive(), needsView, executed, isPrepared));
@@ -176,7 +187,7 @@ final class StatusHandler implements Retransmission.Progress {
         return slot.proposalFrame != null
                 && (slot.prepared || slot.prepares.voteOf(peer) == null)
                 && slot.commits.voteOf(peer) == null
-                && !peer.equals(state.parts.primary());
+                && !peer.equals(state.primary());
     }
 
     /** Backups withhold their PREPAREs for a proposal whose time is long past, and would refuse every further copy, too. */
@@ -186,20 +197,20 @@ final class StatusHandler implements Retransmission.Progress {
                 && slot.proposalFrame
                         .message()
                         .batch()
-                        .filter(batch -> batch.hasTime() && state.parts.readings.isLongPast(batch.values()))
+                        .filter(batch -> batch.hasTime() && readings.isLongPast(batch.values()))
                         .isPresent();
     }
 
     /** With no request waiting, only the proposal can time out. Peers need it too, or this replica would suspect the primary alone. */
     private boolean waitsOnlyForProposal() {
         return state.synchronizer.backlog().ticksInView(Work.Kind.PROPOSAL) > 0
-                && state.parts.pool.oldestWaiting().isEmpty();
+                && state.pool.oldestWaiting().isEmpty();
     }
 
     /** Returns false if the peer's budget is used up. */
     private boolean sendProposal(ReplicaId peer, Slot slot) {
         int length = slot.proposalFrame.frame().length();
-        boolean fits = state.parts.catchUp.mayGive(peer, length);
+        boolean fits = state.catchUp.mayGive(peer, length);
         if (fits) {
             send(peer, slot.proposalFrame);
         }

@@ -47,8 +47,9 @@ final class OrderingPartsTest extends StreamParts {
 
     private final ProposedBytes bytes = new ProposedBytes(LIMITS);
     private final PositionLog<Slot> log = new PositionLog<>(parts.window, parts.execution, Slot::new);
-    private final ValuesCheck values = new ValuesCheck(parts, true);
-    private final OrderedStarts starts = new OrderedStarts(parts, streams, new OldCopy(parts));
+    private final ValuesCheck values = parts.newValuesCheck(true);
+    private final OrderedStarts starts =
+            new OrderedStarts(parts, streams, new OldCopy(parts.self, parts.sealer, parts.mode, parts.effects));
     private final NormalCase ordering = new NormalCase(
             parts,
             log,
@@ -245,7 +246,7 @@ final class OrderingPartsTest extends StreamParts {
 
     @Test
     void u4StartsBeyondWhatItsUsigHasCertifiedStopAReplica() {
-        OldCopy oldCopy = new OldCopy(parts);
+        OldCopy oldCopy = new OldCopy(parts.self, parts.sealer, parts.mode, parts.effects);
 
         assertThat(step(() -> oldCopy.requireCertifiedBefore(1)).effects()).isEmpty();
         assertThat(step(() -> repeat(2, () -> oldCopy.requireCertifiedBefore(2)))

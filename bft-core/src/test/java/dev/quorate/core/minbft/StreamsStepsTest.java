@@ -395,7 +395,8 @@ final class StreamsStepsTest extends StreamParts {
     void c2ADurableCounterMovesOnlyAfterTheDraftIsStored() {
         parts = new ReplicaParts(
                 keys.config(), SELF, keys.replicaSealer(1, TestUsigs.of(1).durable()), rules, view -> {});
-        CertifiedSender sender = new CertifiedSender(parts, handled::add);
+        CertifiedSender sender = new CertifiedSender(
+                parts.sealer, parts.window, parts.synchronizer, parts.mode, parts.effects, handled::add);
         MinViewChange message = new MinViewChange(SELF, new View(1));
         sender.send(message);
 
@@ -419,7 +420,8 @@ final class StreamsStepsTest extends StreamParts {
     void aCounterInTheLogCertifiesAtOnceUnlessItIsFull() {
         TestUsigs.Counter usig = TestUsigs.of(1);
         parts = new ReplicaParts(keys.config(), SELF, keys.replicaSealer(1, usig), rules, view -> {});
-        CertifiedSender sender = new CertifiedSender(parts, handled::add);
+        CertifiedSender sender = new CertifiedSender(
+                parts.sealer, parts.window, parts.synchronizer, parts.mode, parts.effects, handled::add);
         sender.send(new MinViewChange(SELF, new View(1)));
         usig.setFull(true);
         sender.send(new MinViewChange(SELF, new View(2)));

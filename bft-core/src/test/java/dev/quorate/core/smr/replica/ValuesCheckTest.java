@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** What a backup keeps of the proposals that it judges. */
 class ValuesCheckTest extends TestParts {
     private ValuesCheck.Verdict commit(long at, long timeMillis) {
-        ValuesCheck check = new ValuesCheck(parts, false);
+        ValuesCheck check = parts.newValuesCheck(false);
         ValuesCheck.Judgement judgement = new ValuesCheck.Judgement();
         Batch batch = Batches.of(List.of(request(0, 1, at)), timeMillis, Bytes.EMPTY, Bytes.EMPTY);
         ValuesCheck.Verdict verdict = check.of(seq(at), batch, false, judgement);
@@ -42,7 +42,7 @@ class ValuesCheckTest extends TestParts {
         parts.refusedProposals.onOutvoted(0);
         parts.synchronizer.enter(new View(1));
 
-        new ValuesCheck(parts, false).onCommitted(new ValuesCheck.Judgement());
+        parts.newValuesCheck(false).onCommitted(new ValuesCheck.Judgement());
 
         assertThat(bare.voting().refusals()).isZero();
     }
@@ -51,7 +51,7 @@ class ValuesCheckTest extends TestParts {
     @Test
     void x4EmptyOperationsThatWaitForAJudgementCountWithTheirOverhead() {
         use(4, SMALL.with(Limit.WINDOW_BYTES, 1 << 20));
-        ValuesCheck check = new ValuesCheck(parts, true);
+        ValuesCheck check = parts.newValuesCheck(true);
         Batch batch = Batches.of(Collections.nCopies(512, request(0, 1, 1)), 0, Bytes.EMPTY, Bytes.EMPTY);
 
         Step step = step(() -> repeat(8, () -> check.of(seq(1), batch, false, new ValuesCheck.Judgement())));
