@@ -175,7 +175,7 @@ final class OrderedStarts {
 
     /** The position of the last stored state, or the stable checkpoint if that is lower; 0 if there is none. */
     private SequenceNumber stableAndStored() {
-        SequenceNumber stored = checkpoints.states().stored();
+        SequenceNumber stored = checkpoints.stored();
         return stored.isAfter(parts.window.low()) ? parts.window.low() : stored;
     }
 }

@@ -99,6 +99,11 @@ public class Checkpoints {
         this.states = new HeldStates(window);
     }
 
+    /** The last state of this replica that a restart finds; 0 if there is none. */
+    public SequenceNumber stored() {
+        return states.stored();
+    }
+
     /** The states that this replica holds. */
     public HeldStates states() {
         return states;

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 
 /** A replica whose protocol does nothing. Its steps leave their effects in {@link ReplicaParts#effects}. */
 public final class BareReplica extends BaseReplica {
-    private final ClusterConfig config;
     private final Consumer<View> onLeft;
     private final Retransmission retransmission = parts.newRetransmission(new Retransmission.Progress() {
         @Override
@@ -38,7 +37,6 @@ public final class BareReplica extends BaseReplica {
 
     public BareReplica(ClusterConfig config, ReplicaId self, Sealer sealer, CommonParts made, Consumer<View> onLeft) {
         super(config, self, sealer, made);
-        this.config = config;
         this.onLeft = onLeft;
     }
 
@@ -59,7 +57,7 @@ public final class BareReplica extends BaseReplica {
     }
 
     public void inherit(Carryover carryover) {
-        new Departure(config, parts, this::past).inherit(carryover);
+        parts.carryovers.inherit(carryover);
     }
 
     @Override

@@ -100,7 +100,7 @@ public final class GracefulShutdown {
     }
 
     private boolean isCovered() {
-        return !last.isAfter(window.low()) && !last.isAfter(checkpoints.states().stored());
+        return !last.isAfter(window.low()) && !last.isAfter(checkpoints.stored());
     }
 
     // --- the primary

@@ -180,7 +180,7 @@ public final class Waits {
         boolean isIdle = !execution.isServiceBusy();
         monitor.onTick(new PrimaryMonitor.Progress(
                 execution.scheduled(),
-                isAtEnd ? checkpoints.states().stored() : execution.executed(),
+                isAtEnd ? checkpoints.stored() : execution.executed(),
                 !isAtEnd && !synchronizer.isPrimary() && mayBlame && isIdle,
                 Math.max(checkpoint, budget.excusesWaiting() ? 0 : longest)));
         // A replica that is behind holds requests that were executed long ago. A client that waits repeats its own.
