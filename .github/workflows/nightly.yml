@@ -18,6 +18,11 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The rolling upgrade builds the previous release.
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
       - uses: ./.github/actions/toolchain
       - uses: mamba-org/setup-micromamba@v3 # .ci/prerequisites installs Z3 with it.
         with:

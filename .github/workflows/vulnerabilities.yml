@@ -14,6 +14,11 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
       - uses: ./.github/actions/toolchain
       - name: List the libraries that the modules run with
         run: mvn -DskipTests package org.cyclonedx:cyclonedx-maven-plugin:makeAggregateBom -DoutputFormat=json

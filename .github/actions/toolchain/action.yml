@@ -1,14 +1,9 @@
 name: toolchain
-description: Installs Java 25, Maven 3.10 and Node.js 26. The runner's own Maven and Node.js are older.
+description: Installs Maven 3.10 and Node.js 26, because the runner's own are older.
 
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v6
-      with:
-        distribution: temurin
-        java-version: 25
-        cache: maven
     - uses: actions/setup-node@v6
       with:
         node-version: 26
