@@ -34,9 +34,9 @@ public final class Guard {
     private static final int LEAST_DISTINCT_CHARACTERS = 8;
     private static final String WORD = "(?:[A-Z]?[a-z]++|[A-Z]++|[0-9]{1,4}+)";
 
-    /** What chance gives in fewer than one of a billion tokens: a long run of one character or of signs, a repetition, or separate words. */
-    private static final Pattern NO_CHANCE =
-            Pattern.compile("(.)\\1{9}|(.{10,})\\2|[\\W_]{8}|^[\\W_]*+" + WORD + "(?:[\\W_]++" + WORD + ")++[\\W_]*+$");
+    /** What chance gives in fewer than one of a million tokens: a long run of one character or of signs, a repetition, or separate words. */
+    private static final Pattern NO_CHANCE = Pattern.compile("(.)\\1{9}|(.{10,})\\2|[\\W_]{8}|^[\\W_]*+" + WORD
+            + "(?:[\\W_]++" + WORD + ")++[\\W_]*+$|^(?:[A-Z][a-z]{2,}+)++$");
 
     private static final Pattern HOST = Pattern.compile("(\\[.*]|[^:]+)(:[0-9]+)?");
     private static final String SCHEME = "Bearer ";

@@ -46,6 +46,7 @@ class TokenFileTest {
                 "===========Production2027===============",
                 "production-token-for-the-billing-service",
                 "REPLACE_WITH_YOUR_OWN_TOKEN_BEFORE_2028",
+                "ReplaceThisWithYourOwnSecretToken",
                 "1234567890123456789012345678901234567890",
                 "0123456789abcdef0123456789abcdef",
                 "0123401234012340123401234012340123401234"
