@@ -29,7 +29,7 @@ public final class KeyedFormat {
     private static final byte QUESTION = 2;
     private static final int HEADER_BYTES = MARK.length() + 1 + Digest.LENGTH;
 
-    /** @param call empty for a question */
+    /** A keyed call, or without a {@code call} the question for its outcome. */
     public record Request(Bytes key, Optional<Bytes> call) {}
 
     private KeyedFormat() {}

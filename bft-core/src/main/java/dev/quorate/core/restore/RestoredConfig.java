@@ -102,7 +102,7 @@ public final class RestoredConfig {
                 : one;
     }
 
-    /** @param members names the protocol, the replicas and the administrators */
+    /** The new configuration, with the protocol, the replicas and the administrators of {@code members}. */
     public static ClusterConfig of(
             Bytes clusterId,
             ClusterConfig members,

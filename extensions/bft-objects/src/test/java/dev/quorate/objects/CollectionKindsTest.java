@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
@@ -98,7 +99,7 @@ class CollectionKindsTest {
                 keys -> new TreeMap<>(linked(keys)),
                 keys -> new TreeMap<>(linked(keys)).descendingMap().values(),
                 keys -> new ConcurrentSkipListMap<>(linked(keys)),
-                keys -> sorted(keys, Comparator.comparing(String::length).thenComparing(key -> key))
+                keys -> sorted(keys, Comparator.comparingInt(String::length).thenComparing(key -> key))
                         .values());
         add(
                 all,
@@ -129,7 +130,7 @@ class CollectionKindsTest {
                 keys -> sorted(keys, String.CASE_INSENSITIVE_ORDER).descendingMap(),
                 keys -> Collections.unmodifiableMap(sorted(keys, String.CASE_INSENSITIVE_ORDER)),
                 keys -> Collections.unmodifiableSet(new LinkedHashSet<>(keys).reversed()),
-                keys -> new IdentityHashMap<>(linked(keys)),
+                CollectionKindsTest::byIdentity,
                 keys -> new WeakHashMap<>(linked(keys)));
         return all;
     }
@@ -141,13 +142,19 @@ class CollectionKindsTest {
         }
     }
 
-    private static LinkedHashMap<String, String> linked(List<String> keys) {
+    private static IdentityHashMap<String, String> byIdentity(List<String> keys) {
+        IdentityHashMap<String, String> map = new IdentityHashMap<>();
+        keys.forEach(key -> map.put(key, key));
+        return map;
+    }
+
+    private static SequencedMap<String, String> linked(List<String> keys) {
         LinkedHashMap<String, String> map = new LinkedHashMap<>();
         keys.forEach(key -> map.put(key, key));
         return map;
     }
 
-    private static TreeMap<String, String> sorted(List<String> keys, Comparator<String> order) {
+    private static NavigableMap<String, String> sorted(List<String> keys, Comparator<String> order) {
         TreeMap<String, String> map = new TreeMap<>(order);
         map.putAll(linked(keys));
         return map;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** An old client never erases a component that it has dropped. */
+@SuppressWarnings("SameNameButDifferent") // Two versions of one record have the same name.
 class OldClientTest {
     public interface Before {
         record Customer(String city) {}

@@ -157,7 +157,7 @@ public final class Tenures {
             return most >= f && leastAge <= longTicks;
         }
 
-        public boolean owesLongTenure(View some) {
+        boolean owesLongTenure(View some) {
             return some.equals(view) && least >= f;
         }
     }

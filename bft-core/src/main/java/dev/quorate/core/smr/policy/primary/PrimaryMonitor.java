@@ -130,7 +130,7 @@ public class PrimaryMonitor {
      * {@code f} faulty primaries in the row {@code primary-feigns-full-uplink}.
      */
     private boolean hasProposalsToFinish() {
-        return synchronizer.isPrimary() || announced > 0 ? large.isBusy() : large.ordersMuch();
+        return (synchronizer.isPrimary() || announced > 0) ? large.isBusy() : large.ordersMuch();
     }
 
     public void onStable(SequenceNumber checkpoint) {
