@@ -8,22 +8,17 @@ import java.util.function.Supplier;
  * warnings, and a simulation starts hundreds of replicas, all on its caller's thread.
  */
 public final class SharedWarnings {
-    private static final ThreadLocal<Set<String>> LOGGED = new ThreadLocal<>();
+    private static final ScopedValue<Set<String>> LOGGED = ScopedValue.newInstance();
 
     private SharedWarnings() {}
 
     /** Runs replicas on this thread. {@code logged} collects the kinds of their warnings. */
     public static <T> T during(Set<String> logged, Supplier<T> run) {
-        LOGGED.set(logged);
-        try {
-            return run.get();
-        } finally {
-            LOGGED.remove();
-        }
+        return ScopedValue.where(LOGGED, logged).call(run::get);
     }
 
     public static boolean areShared() {
-        return LOGGED.get() != null;
+        return LOGGED.isBound();
     }
 
     /** Notes a warning, and returns whether it is the first of its kind. Always true outside a simulation. */

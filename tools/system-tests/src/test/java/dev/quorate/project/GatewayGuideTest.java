@@ -92,6 +92,9 @@ class GatewayGuideTest {
     void aGeneratedClientCallsTheStarter() throws Exception {
         Programs.assumeInstalled("curl");
         Programs.assumeInstalled("npm");
+        assertThat(run("node --print 'parseInt(process.versions.node) >= 26'"))
+                .as("Node.js 26 or newer")
+                .contains("true");
         startStarter();
         String token = Sources.read(dir.resolve("data/gateway.token")).strip();
         LocalClient client = LocalClient.of(ObjectService.of(Echo.class, Echoing::new));
