@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * their USIGs, if any. Each instance includes everything since the last reconfiguration, so a member that was offline needs only
  * the latest.
  *
- * @param renewals see {@link Epoch}
+ * @param renewals see {@link dev.quorate.core.Epoch}
  * @param nonces the nonces of the rejoining replicas, which distinguish their new incarnations from earlier ones
  * @param usigs the identities of all replicas' USIGs, in id order; empty in PBFT
  */

@@ -39,10 +39,10 @@ class SiteTest {
             assertThat(site.resolve(name.replace(".md", ".html"))).exists();
         }
         String stable = Sources.read(Path.of("src/test/resources/api/stable.txt"));
+        List<Path> javadoc = Programs.filesIn(site.resolve("api"));
         assertThat(Set.copyOf(Sources.groups("(?m)^([a-z.]+[A-Z]\\w*):", stable)))
                 .isNotEmpty()
-                .allSatisfy(type -> assertThat(site.resolve("api/" + type.replace('.', '/') + ".html"))
-                        .exists());
+                .allMatch(type -> javadoc.stream().anyMatch(page -> page.endsWith(type.replace('.', '/') + ".html")));
         assertThat(site).isDirectoryContaining("glob:**/searchindex*.js");
         assertThat(brokenLinks(site)).isEmpty();
     }
