@@ -92,7 +92,7 @@ class DeployedClusterTest {
 
     /** Neither exit code makes systemd start it again. */
     private void remove(Host host) throws Exception {
-        compose.run("operator", "members", "remove", "/data", "" + host.number);
+        compose.run("operator", "members", "remove", "/data", "" + host.number, "--keep-backup");
         assertThat(host.awaitExit()).as(host.log()).isZero();
         host.start();
         assertThat("" + host.awaitExit())
