@@ -114,6 +114,7 @@ class NewClustersTest {
             recording.dump(events);
         }
         return RecordingFile.readAllEvents(events).stream()
+                .filter(event -> event.hasField("path")) // Another test may be recording other events.
                 .map(event -> String.valueOf(event.getString("path")))
                 .toList();
     }

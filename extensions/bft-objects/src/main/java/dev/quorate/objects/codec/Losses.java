@@ -58,7 +58,8 @@ public final class Losses {
         try {
             return CLIENT.get().cluster().clusterId();
         } catch (RuntimeException e) {
-            return ClientView.unwrap(CLIENT.get()); // A client for unit tests has no cluster.
+            // A client for unit tests has no cluster, and a mock may have no hashCode.
+            return System.identityHashCode(ClientView.unwrap(CLIENT.get()));
         }
     }
 }
