@@ -23,7 +23,7 @@ public final class Wrappers {
     public static List<String> inheritedDefaults(Path module) throws IOException, ClassNotFoundException {
         Path classes = module.resolve("target/classes");
         List<String> found = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(classes)) {
+        try (Stream<Path> files = Files.walk(classes.resolve("dev"))) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".class")).toList()) {
                 String name = classes.relativize(file)
