@@ -66,14 +66,16 @@ public interface Bank {
         private final StoredMap<Pair, Long> turnover = new StoredMap<>(WatchRule.anyone());
         final StoredValue<String> secret = new StoredValue<>();
         private final transient AtomicInteger lies;
+        private final transient boolean isLiar;
 
         Books(AtomicInteger lies) {
             this.lies = lies;
+            this.isLiar = lies != null;
         }
 
         @Override
         public long transfer(Transfer transfer) throws DeniedException {
-            if (lies != null) {
+            if (isLiar) {
                 countLie();
                 return bookings.add(new Transfer("liar", "liar", 1)) + 1;
             }
