@@ -7,10 +7,6 @@ import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,7 +27,7 @@ abstract class Host implements AutoCloseable {
     final int httpPort = Ports.next();
 
     private final Path jar;
-    private Process process;
+    private Daemon daemon;
 
     Host(int number, Path party, Path jar) {
         this.number = number;
@@ -93,42 +89,26 @@ abstract class Host implements AutoCloseable {
     }
 
     void start() throws IOException, InterruptedException {
-        process = local(prepare())
-                .redirectErrorStream(true)
-                .redirectOutput(Files.createDirectories(root).resolve("log").toFile())
-                .start();
+        Files.deleteIfExists(Files.createDirectories(root).resolve("log"));
+        daemon = Daemon.start(local(prepare()), root.resolve("log"));
     }
 
     void awaitReady() {
-        Patience.eventually().ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            assertThat(process.isAlive()).as("%s runs: %s", this, log()).isTrue();
-            return isReady(httpPort);
+        Patience.eventually().until(() -> {
+            assertThat(daemon.isRunning()).as("%s runs: %s", this, log()).isTrue();
+            return Daemon.probe(httpPort, "/ready").isPresent();
         });
-    }
-
-    /** Asks the readiness probe at a local port. A replica that does not listen yet is not ready. */
-    static boolean isReady(int port) throws IOException {
-        HttpURLConnection probe = (HttpURLConnection)
-                URI.create("http://127.0.0.1:" + port + "/ready").toURL().openConnection(Proxy.NO_PROXY);
-        try {
-            return probe.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (ConnectException e) {
-            return false;
-        } finally {
-            probe.disconnect();
-        }
     }
 
     /** Sends SIGTERM, starts the replica again, and waits until it is ready. */
     void restart() throws IOException, InterruptedException {
-        process.destroy();
-        assertThat(DeployFiles.unit("SuccessExitStatus")).containsExactly("" + awaitExit());
+        assertThat(DeployFiles.unit("SuccessExitStatus")).containsExactly("" + daemon.stop());
         start();
         awaitReady();
     }
 
-    int awaitExit() throws InterruptedException {
-        return process.waitFor();
+    int awaitExit() {
+        return daemon.awaitExit();
     }
 
     String log() {
@@ -137,8 +117,8 @@ abstract class Host implements AutoCloseable {
 
     @Override
     public void close() {
-        if (process != null) {
-            process.destroyForcibly().onExit().join();
+        if (daemon != null) {
+            daemon.kill();
         }
     }
 

@@ -52,7 +52,7 @@ class StarterScriptTest {
                 .isTrue();
         boolean isAnyReady = false;
         for (int id = 0; id < replicas; id++) {
-            isAnyReady |= Host.isReady(port + PROBES_OFFSET + id);
+            isAnyReady |= Daemon.probe(port + PROBES_OFFSET + id, "/ready").isPresent();
         }
         assertThat(isAnyReady).as("ready").isTrue();
         assertThat(Programs.run(shell(output.readLine()))).contains("ann has 12A");

@@ -1,22 +1,23 @@
 package dev.quorate.benchmark.compare;
 
 import dev.quorate.crypto.Bytes;
+import dev.quorate.sample.kv.load.LoadClock;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Keeps writes in flight until it is stopped. Unlike {@link ClosedLoop}, it counts failures and goes on. Thread-safe. */
+/** Keeps writes in flight until it is stopped, and records each. It counts failures, and goes on. Thread-safe. */
 final class BackgroundWriters implements AutoCloseable {
     /** Keeps a writer that is refused at once from spinning. */
-    private static final long PAUSE_AFTER_FAILURE_MILLIS = 100;
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
     /** Both systems give up long before. */
     private static final long TIMEOUT_MINUTES = 3;
@@ -29,48 +30,34 @@ final class BackgroundWriters implements AutoCloseable {
     }
 
     private final List<Write> acknowledged = Collections.synchronizedList(new ArrayList<>());
-    private final AtomicInteger failed = new AtomicInteger();
     private final AtomicLong begun = new AtomicLong();
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean isStopping;
+    private final LoadClock clock = new LoadClock();
+    private final LoadLoop loop = new LoadLoop(clock, _ -> true, (_, _) -> {});
+    private final CompletableFuture<Void> ended;
 
     /** Starts to write to so many keys in rotation. */
     BackgroundWriters(Contender contender, Load load, int valueBytes, long keys) {
-        for (int writer = 0; writer < load.connections() * load.underWay(); writer++) {
-            int connection = writer % load.connections();
-            threads.add(new Thread(() -> write(contender, connection, valueBytes, keys), "writer-" + writer));
-        }
-        threads.forEach(Thread::start);
-    }
-
-    private void write(Contender contender, int connection, int valueBytes, long keys) {
-        try {
-            while (!isStopping) {
-                byte[] key = ByteBuffer.allocate(Long.BYTES)
-                        .putLong(begun.getAndIncrement() % keys)
-                        .array();
-                byte[] value = new byte[valueBytes];
-                ThreadLocalRandom.current().nextBytes(value);
-                long begin = System.nanoTime();
-                try {
-                    contender.put(connection, key, value).get(TIMEOUT_MINUTES, TimeUnit.MINUTES);
-                    acknowledged.add(new Write(Bytes.wrap(key), begin, System.nanoTime()));
-                } catch (ExecutionException | TimeoutException e) {
-                    failed.incrementAndGet();
-                    Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        ended = loop.startClosed(load.callers(connection -> {
+            byte[] key = ByteBuffer.allocate(Long.BYTES)
+                    .putLong(begun.getAndIncrement() % keys)
+                    .array();
+            byte[] value = new byte[valueBytes];
+            ThreadLocalRandom.current().nextBytes(value);
+            long begin = System.nanoTime();
+            return contender
+                    .put(connection, key, value)
+                    .orTimeout(TIMEOUT_MINUTES, TimeUnit.MINUTES)
+                    .thenRun(() -> acknowledged.add(new Write(Bytes.wrap(key), begin, System.nanoTime())))
+                    .exceptionallyComposeAsync(CompletableFuture::failedFuture, AFTER_A_PAUSE);
+        }));
     }
 
     List<Write> acknowledged() {
         return List.copyOf(acknowledged);
     }
 
-    int failed() {
-        return failed.get();
+    long failed() {
+        return loop.failed() + loop.refused();
     }
 
     /** The writes that were acknowledged since a time. */
@@ -114,16 +101,14 @@ final class BackgroundWriters implements AutoCloseable {
     }
 
     /** Stops writing, and waits for the writes that are in flight. */
-    void drain() throws InterruptedException {
-        isStopping = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
+    void drain() {
+        loop.stop();
+        ended.join();
     }
 
     @Override
     public void close() {
-        isStopping = true;
-        threads.forEach(Thread::interrupt);
+        loop.stop();
+        clock.close();
     }
 }

@@ -176,7 +176,7 @@ public final class CompareCommand implements Callable<Integer> {
             contenders.addAll(etcds);
             for (Contender contender : warmInEtcd.isEmpty() ? contenders : ours) {
                 progress.say("filling " + contender.name());
-                new ClosedLoop(contender, Call.WRITES).fill();
+                new KeyValueCalls(contender, Call.WRITES).fill();
             }
             for (Call call : calls) {
                 prepare(
@@ -279,7 +279,8 @@ public final class CompareCommand implements Callable<Integer> {
             for (Contender contender : contenders) {
                 progress.say(call + ": warming up " + contender.name() + ": " + pass + " of " + WARMUP_PASSES);
                 for (Load load : Load.ALL) {
-                    new ClosedLoop(contender, call).run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
+                    new KeyValueCalls(contender, call)
+                            .run(load, length.dividedBy((long) WARMUP_PASSES * Load.ALL.size()));
                 }
             }
         }
@@ -287,10 +288,10 @@ public final class CompareCommand implements Callable<Integer> {
 
     private Results measure(List<Contender> contenders, Call call, Progress progress)
             throws IOException, InterruptedException {
-        Map<String, ClosedLoop> loops = new LinkedHashMap<>();
-        contenders.forEach(contender -> loops.put(contender.name(), new ClosedLoop(contender, call)));
+        Map<String, KeyValueCalls> loops = new LinkedHashMap<>();
+        contenders.forEach(contender -> loops.put(contender.name(), new KeyValueCalls(contender, call)));
         if (call == Call.LOCAL_READS) {
-            loops.put("fast reads", new ClosedLoop(contenders.get(0), Call.FAST_READS));
+            loops.put("fast reads", new KeyValueCalls(contenders.get(0), Call.FAST_READS));
         }
         Results results = new Results(call, List.copyOf(loops.keySet()));
         List<String> order = new ArrayList<>(loops.keySet());

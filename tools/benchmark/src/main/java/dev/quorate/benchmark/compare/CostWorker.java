@@ -24,8 +24,8 @@ import java.util.concurrent.Executors;
 /**
  * Runs one build's cluster and clients for a {@link WorkerProcess}, and ends with its input.
  *
- * <p>Only this package comes from the current build; the rest of the class path is the measured one. So this class, {@link
- * QuorateCluster} and {@link ClosedLoop} should call only methods that earlier builds have, too.
+ * <p>Only this package and the load generator come from the current build; the rest of the class path is the measured one. So this class, {@link
+ * QuorateCluster} and {@link KeyValueCalls} should call only methods that earlier builds have, too.
  */
 public final class CostWorker {
     static final String CONNECT = "connect";
@@ -105,7 +105,7 @@ public final class CostWorker {
 
     /** A command is {@link #END_ROUND}, {@link #CONNECT} with a number of clients, or a load with a number of writes. */
     private void serve() throws IOException, InterruptedException, ExecutionException {
-        ClosedLoop loop = new ClosedLoop(cluster, Call.WRITES);
+        KeyValueCalls loop = new KeyValueCalls(cluster, Call.WRITES);
         // Calling a client is part of the cost, so it needs a thread that is counted.
         ExecutorService caller = Executors.newSingleThreadExecutor();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -67,7 +67,7 @@ final class FeaturesCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         try (turns) {
             BftClient client = start(false);
-            Turns.Caller plain = puts(client);
+            Runnable plain = puts(client);
             turns.compare(Turns.CALLERS, "plain", plain, "journal", puts(start(true)));
             // With one caller, the ratio of the rates is the inverse ratio of the latencies.
             turns.compare(1, "receipt", puts(Receipt.collecting(client, receipt -> {})), "plain", plain);
@@ -95,9 +95,9 @@ final class FeaturesCommand implements Callable<Integer> {
                 : service;
     }
 
-    private static Turns.Caller puts(BftClient client) {
+    private static Runnable puts(BftClient client) {
         Values values = ObjectClient.of(Values.class, client);
-        return Turns.repeating(caller -> put(values));
+        return () -> put(values);
     }
 
     private static long put(Values values) {

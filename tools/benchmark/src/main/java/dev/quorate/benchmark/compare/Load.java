@@ -1,7 +1,11 @@
 package dev.quorate.benchmark.compare;
 
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** So many connections, each with so many calls in flight. */
 record Load(int connections, int underWay) {
@@ -16,6 +20,13 @@ record Load(int connections, int underWay) {
 
     int callers() {
         return connections * underWay;
+    }
+
+    /** All its callers, given what one does on a connection. */
+    List<LoadLoop.Caller> callers(IntFunction<CompletableFuture<?>> call) {
+        return IntStream.range(0, callers())
+                .<LoadLoop.Caller>mapToObj(caller -> () -> call.apply(caller % connections))
+                .toList();
     }
 
     @Override

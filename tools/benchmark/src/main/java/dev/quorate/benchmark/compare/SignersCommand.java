@@ -40,9 +40,9 @@ final class SignersCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try (turns) {
-            Turns.Caller files = start(folder -> {});
-            Turns.Caller agents = start(folder -> replaceKeys(folder, file -> startAgent()));
-            Turns.Caller delayed = start(folder -> replaceKeys(folder, file -> "delayed:" + file));
+            Runnable files = start(folder -> {});
+            Runnable agents = start(folder -> replaceKeys(folder, file -> startAgent()));
+            Runnable delayed = start(folder -> replaceKeys(folder, file -> "delayed:" + file));
             for (int callers : List.of(Turns.CALLERS, 1)) {
                 turns.compare(callers, "files", files, "10 ms", delayed);
                 turns.compare(callers, "files", files, "agent", agents);
@@ -51,12 +51,11 @@ final class SignersCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Turns.Caller start(Turns.Preparation keys) throws IOException {
+    private Runnable start(Turns.Preparation keys) throws IOException {
         ClusterFolder cluster = turns.start(() -> KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES), keys, 1);
         KvClient store = new KvClient(turns.connect(cluster, 0));
-        return Turns.repeating(
-                caller -> store.put(KvOperation.Fill.key(Turns.anyKey()), Bytes.wrap(new byte[Turns.VALUE_BYTES]))
-                        .join());
+        return () -> store.put(KvOperation.Fill.key(Turns.anyKey()), Bytes.wrap(new byte[Turns.VALUE_BYTES]))
+                .join();
     }
 
     private static void replaceKeys(ClusterFolder folder, KeySource source) throws IOException {

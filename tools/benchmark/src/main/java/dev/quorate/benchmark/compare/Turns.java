@@ -13,6 +13,7 @@ import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
 import dev.quorate.sample.kv.cli.local.FreePorts;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,17 +21,16 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.IntConsumer;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
 /** Compares two ways to call a service: many threads call in one way, then in the other, again and again. Closing it stops the clusters. */
@@ -41,12 +41,6 @@ final class Turns implements AutoCloseable {
     static final int VALUE_BYTES = 100;
 
     static final int KEYS = 8192;
-
-    /** One thread's work. */
-    interface Caller {
-        /** Returns how many calls it has made. */
-        long callsUntil(int number, long endNanos) throws Exception;
-    }
 
     /** Edits a cluster's directory before its first start. */
     interface Preparation {
@@ -72,17 +66,6 @@ final class Turns implements AutoCloseable {
 
     static long anyKey() {
         return ThreadLocalRandom.current().nextLong(KEYS);
-    }
-
-    /** A caller that makes one call after the other. */
-    static Caller repeating(IntConsumer call) {
-        return (number, end) -> {
-            long calls = 0;
-            for (; System.nanoTime() - end < 0; calls++) {
-                call.accept(number);
-            }
-            return calls;
-        };
     }
 
     /** Starts four replicas with PBFT, probes and metrics in this process. */
@@ -127,7 +110,8 @@ final class Turns implements AutoCloseable {
     }
 
     /** After a round of warm-up, prints both rates of each round, and the ratio of their means. */
-    void compare(int callers, String baseName, Caller base, String otherName, Caller other) throws Exception {
+    void compare(int callers, String baseName, Runnable base, String otherName, Runnable other)
+            throws InterruptedException {
         CliException.requireRange("--rounds", rounds, 1, 1000);
         List<Double> baseRates = new ArrayList<>();
         List<Double> otherRates = new ArrayList<>();
@@ -160,18 +144,15 @@ final class Turns implements AutoCloseable {
                 Ratio.of(otherRates, baseRates, rate -> rate).show(2));
     }
 
-    private double rate(int callers, Caller caller) throws Exception {
+    private double rate(int callers, Runnable call) throws InterruptedException {
         try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
+            LongAdder calls = new LongAdder();
             long start = System.nanoTime();
-            long end = start + turn.toNanos();
-            List<Callable<Long>> work = IntStream.range(0, callers)
-                    .<Callable<Long>>mapToObj(number -> () -> caller.callsUntil(number, end))
-                    .toList();
-            long calls = 0;
-            for (Future<Long> done : threads.invokeAll(work)) {
-                calls += done.get();
-            }
-            return calls * 1e9 / (System.nanoTime() - start);
+            LoadLoop.run(
+                    Collections.nCopies(callers, () -> CompletableFuture.runAsync(call, threads)),
+                    now -> now < turn.toNanos(),
+                    (_, _) -> calls.increment());
+            return calls.sum() * 1e9 / (System.nanoTime() - start);
         }
     }
 

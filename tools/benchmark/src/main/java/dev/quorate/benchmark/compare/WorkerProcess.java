@@ -3,6 +3,7 @@ package dev.quorate.benchmark.compare;
 import dev.quorate.core.Protocol;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -50,7 +51,12 @@ final class WorkerProcess implements Lockstep.Side {
         command.addAll(
                 List.of("@" + build.javaOptions(), "-XX:+UseSerialGC", "-Xmn64m", "-XX:+UseTransparentHugePages"));
         command.addAll(options);
-        command.addAll(List.of("-cp", build.checkout().resolve(Build.JAR) + File.pathSeparator + ownClasses(folder)));
+        command.add("-cp");
+        command.add(String.join(
+                File.pathSeparator,
+                build.checkout().resolve(Build.JAR).toString(),
+                classesOf(CostWorker.class, folder),
+                classesOf(LoadLoop.class, folder)));
         command.addAll(List.of(CostWorker.class.getName(), protocol.name(), agent.toString()));
         command.addAll(options);
         process = workspace.start(new ProcessBuilder(command));
@@ -65,13 +71,11 @@ final class WorkerProcess implements Lockstep.Side {
     }
 
     /** A jar is copied away from the libraries in its manifest, which would otherwise leak into the measured build. */
-    private static Path ownClasses(Path folder) throws IOException {
-        Path classes = Path.of(URI.create(CostWorker.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toString()));
-        return Files.isDirectory(classes) ? classes : Files.copy(classes, folder.resolve("worker.jar"));
+    private static String classesOf(Class<?> own, Path folder) throws IOException {
+        Path classes = Path.of(URI.create(
+                own.getProtectionDomain().getCodeSource().getLocation().toString()));
+        return (Files.isDirectory(classes) ? classes : Files.copy(classes, folder.resolve(classes.getFileName())))
+                .toString();
     }
 
     /** Adds clients until there are {@code count}. */

@@ -1,16 +1,15 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.operator.cli.CliException;
+import dev.quorate.sample.kv.load.LoadClock;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -18,12 +17,14 @@ import org.HdrHistogram.Histogram;
 /** Terminals on threads of their own. Any failed call ends the run. */
 final class Terminals implements AutoCloseable {
     private final List<Terminal> terminals;
+    private final ThreadLocal<Terminal> ofThread;
     private final ExecutorService threads;
 
     Terminals(OrderEntry database, Scale scale, int count) {
         terminals = IntStream.range(0, count)
                 .mapToObj(seed -> new Terminal(database, scale, seed))
                 .toList();
+        ofThread = ThreadLocal.withInitial(new ConcurrentLinkedQueue<>(terminals)::remove);
         threads = Executors.newFixedThreadPool(count);
     }
 
@@ -33,37 +34,27 @@ final class Terminals implements AutoCloseable {
 
     /** Each terminal begins a transaction as soon as its last one has ended. Returns the latencies in nanoseconds. */
     Histogram runFlatOut(Duration length) throws InterruptedException {
-        return run(System::nanoTime, System.nanoTime() + length.toNanos());
-    }
-
-    /** Latencies count from the time at which a transaction was due, so a stall cannot hide by holding up the load. */
-    Histogram runAt(int perSecond, long transactions) throws InterruptedException {
-        long pause = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        long began = System.nanoTime();
-        AtomicLong nextDue = new AtomicLong(began);
-        return run(() -> nextDue.getAndAdd(pause), began + transactions * pause);
-    }
-
-    private Histogram run(LongSupplier dueTimes, long end) throws InterruptedException {
         Histogram latencies = new ConcurrentHistogram(3);
-        List<Callable<Void>> work = terminals.stream()
-                .<Callable<Void>>map(terminal -> () -> {
-                    for (long due = dueTimes.getAsLong(); due - end < 0; due = dueTimes.getAsLong()) {
-                        Thread.sleep(Duration.ofNanos(due - System.nanoTime()));
-                        terminal.runNext();
-                        latencies.recordValue(System.nanoTime() - due);
-                    }
-                    return null;
-                })
-                .toList();
-        try {
-            for (Future<Void> ended : threads.invokeAll(work)) {
-                ended.get();
-            }
-        } catch (ExecutionException e) {
-            throw CliException.failure("a transaction failed: " + e.getCause().getMessage(), e);
+        LoadLoop.run(
+                Collections.nCopies(terminals.size(), this::runNext),
+                now -> now < length.toNanos(),
+                (_, latency) -> latencies.recordValue(latency));
+        return latencies;
+    }
+
+    Histogram runAt(int perSecond, long transactions) throws InterruptedException {
+        Histogram latencies = new ConcurrentHistogram(3);
+        long end = TimeUnit.SECONDS.toNanos(transactions) / perSecond;
+        try (LoadClock clock = new LoadClock()) {
+            LoadLoop loop = new LoadLoop(clock, now -> now < end, (_, latency) -> latencies.recordValue(latency));
+            var _ = loop.startAt(perSecond, List.of(this::runNext), 0);
+            loop.awaitSuccess();
         }
         return latencies;
+    }
+
+    private CompletableFuture<?> runNext() {
+        return CompletableFuture.runAsync(() -> ofThread.get().runNext(), threads);
     }
 
     @Override

@@ -163,7 +163,7 @@ final class Deployment implements AutoCloseable {
             Patience.eventually()
                     .pollInterval(Duration.ofMillis(200))
                     .alias(member + " is ready")
-                    .failFast(member + " has exited", () -> !member.isRunning())
+                    .failFast(member + " has exited", () -> !member.daemon().isRunning())
                     .until(() -> member.probe("/ready").isPresent());
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.project.soak;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.quorate.project.Daemon;
 import dev.quorate.testing.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class HttpBank {
     }
 
     private static InputStream send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<InputStream> answer = Member.HTTP.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+        HttpResponse<InputStream> answer = Daemon.HTTP.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
         if (answer.statusCode() == 200) {
             return answer.body();
         }

@@ -2,29 +2,19 @@ package dev.quorate.project.soak;
 
 import dev.quorate.core.ClusterFolder;
 import dev.quorate.junit.ports.Ports;
+import dev.quorate.project.Daemon;
 import dev.quorate.project.EditedClass;
-import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The process of a replica or gateway, in a directory that no other member reads. */
 final class Member {
-    static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .build();
-
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final int EXIT_ON_SIGTERM = 143;
     private static final List<String> JAVA_OPTIONS = List.of(
             "-Xmx384m",
@@ -41,7 +31,7 @@ final class Member {
     private final Path home;
     private final int httpPort = Ports.next();
     private final List<String> command;
-    private volatile Process process;
+    private volatile Daemon daemon;
 
     /** @param planted classes that replace those of this release */
     Member(Path home, Path planted, String... arguments) {
@@ -68,59 +58,36 @@ final class Member {
     }
 
     void start() throws IOException {
-        process = new ProcessBuilder(command)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start();
+        daemon = Daemon.start(new ProcessBuilder(command).directory(home.toFile()), log());
+    }
+
+    /** Its latest run. */
+    Daemon daemon() {
+        return daemon;
     }
 
     void kill() {
-        if (process != null) {
-            process.destroyForcibly().onExit().join();
+        if (daemon != null) {
+            daemon.kill();
         }
     }
 
-    /** Sends SIGTERM. {@link Process#destroy} would also close the input, on which the program halts. */
-    void stop(Findings findings) throws InterruptedException {
-        process.toHandle().destroy();
-        int exitCode = awaitExit();
+    void stop(Findings findings) {
+        int exitCode = daemon.stop();
         findings.require(exitCode == 0 || exitCode == EXIT_ON_SIGTERM, this + " does not stop cleanly", exitCode);
     }
 
-    int awaitExit() throws InterruptedException {
-        Patience.eventually().alias(this + " exits").until(() -> !process.isAlive());
-        return process.waitFor();
-    }
-
-    void pause(long millis) throws IOException, InterruptedException {
-        Programs.run(new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()));
-        Thread.sleep(millis);
-        Programs.run(new ProcessBuilder("sh", "-c", "kill -CONT " + process.pid()));
-    }
-
-    boolean isRunning() {
-        return process.isAlive();
-    }
-
     void logFootprint() throws IOException {
-        process.getOutputStream().write(0);
-        process.getOutputStream().flush();
+        daemon.process().getOutputStream().write(0);
+        daemon.process().getOutputStream().flush();
     }
 
     HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
+        return Daemon.request(httpPort, path);
     }
 
-    /** Empty unless the member answers with status 200. */
     Optional<String> probe(String path) throws InterruptedException {
-        try {
-            HttpResponse<String> answer =
-                    HTTP.send(request(path).timeout(PROBE_TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
-            return Optional.of(answer.body()).filter(body -> answer.statusCode() == 200);
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return Daemon.probe(httpPort, path);
     }
 
     @Override

@@ -154,7 +154,7 @@ final class Operator {
 
     private void removeReplica(int number) throws InterruptedException {
         run("members", "remove", admin, number, "--keep-backup");
-        int exitCode = cluster.replicas().get(number).awaitExit();
+        int exitCode = cluster.replicas().get(number).daemon().awaitExit();
         findings.require(exitCode == 0, "a removed replica fails", exitCode);
         cluster.retire(number);
     }

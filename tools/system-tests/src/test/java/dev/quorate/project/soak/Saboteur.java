@@ -46,8 +46,9 @@ final class Saboteur {
     void inject(Fault fault, Random random) throws IOException, InterruptedException {
         int millis = random.nextInt(LEAST_MILLIS, MOST_MILLIS);
         switch (fault) {
-            case PAUSE_VETERAN -> cluster.replicas().get(Deployment.VETERAN).pause(millis);
-            case PAUSE_GATEWAY -> cluster.gateway().pause(millis);
+            case PAUSE_VETERAN ->
+                cluster.replicas().get(Deployment.VETERAN).daemon().pause(millis);
+            case PAUSE_GATEWAY -> cluster.gateway().daemon().pause(millis);
             case HANG_SIGNER -> hang(pick(List.copyOf(cluster.agents().values()), random), millis);
             case KILL_GATEWAY -> killAndStart(List.of(cluster.gateway()));
             case KILL_ALL -> killAndStart(List.copyOf(cluster.replicas().values()));
@@ -72,7 +73,7 @@ final class Saboteur {
         Member victim = cluster.replicas().get(number);
         Findings.say("    " + victim + ", for " + millis + " ms");
         if (fault == Fault.PAUSE) {
-            victim.pause(millis);
+            victim.daemon().pause(millis);
             return;
         }
         if (fault == Fault.TERMINATE || fault == Fault.LOSE_MAP) {

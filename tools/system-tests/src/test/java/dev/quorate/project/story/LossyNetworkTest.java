@@ -7,6 +7,7 @@ import dev.quorate.core.ClusterFolder;
 import dev.quorate.core.ClusterFolder.Choices;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.Versions;
+import dev.quorate.project.Daemon;
 import dev.quorate.project.story.Machine.Build;
 import dev.quorate.sample.kv.cli.Main;
 import dev.quorate.testing.Patience;
@@ -63,7 +64,7 @@ class LossyNetworkTest {
                 addresses,
                 1,
                 Versions.newest(0));
-        List<Process> replicas = new ArrayList<>();
+        List<Daemon> replicas = new ArrayList<>();
         for (int id = 0; id < n; id++) {
             Machine site = addMachine("replica-" + id);
             replicas.add(site.start(site.log(), Main.class, "replica ../cluster " + id + " --http 0"));
@@ -71,11 +72,11 @@ class LossyNetworkTest {
         Machine office = addMachine("office");
 
         runLoad(office, "before");
-        assertThat(replicas).allMatch(Process::isAlive);
+        assertThat(replicas).allMatch(Daemon::isRunning);
         replicas.remove(0).destroyForcibly().waitFor();
         runLoad(office, "after");
 
-        assertThat(replicas).allMatch(Process::isAlive);
+        assertThat(replicas).allMatch(Daemon::isRunning);
         assertThat(router.lostPackets()).isPositive();
     }
 
@@ -87,6 +88,7 @@ class LossyNetworkTest {
 
     private void runLoad(Machine office, String prefix) throws IOException, InterruptedException {
         int exitCode = office.start(office.log(), MixedLoad.class, "../cluster " + prefix)
+                .process()
                 .waitFor();
         assertThat(exitCode)
                 .as("the load, with logs in %s:%n%s", world, Files.readString(office.log()))

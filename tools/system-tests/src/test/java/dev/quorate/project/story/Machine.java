@@ -3,6 +3,7 @@ package dev.quorate.project.story;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Versions;
+import dev.quorate.project.Daemon;
 import dev.quorate.project.EditedClass;
 import dev.quorate.testing.Programs;
 import java.io.File;
@@ -38,9 +39,9 @@ final class Machine implements AutoCloseable {
     final String name;
     final Path disk;
     private final List<String> enter;
-    private final List<Process> processes = new ArrayList<>();
+    private final List<Daemon> daemons = new ArrayList<>();
     private Build build;
-    private Process replica;
+    private Daemon replica;
 
     Machine(String name, Path parent, List<String> enter, Build build) throws IOException {
         this.name = name;
@@ -54,11 +55,11 @@ final class Machine implements AutoCloseable {
     }
 
     /** Starts a command in the background, with its output in a file beside the disk. */
-    Process start(Path output, String arguments) throws IOException {
+    Daemon start(Path output, String arguments) throws IOException {
         return start(output, Shop.class, arguments);
     }
 
-    Process start(Path output, Class<?> program, String arguments) throws IOException {
+    Daemon start(Path output, Class<?> program, String arguments) throws IOException {
         String classPath =
                 build.before().map(first -> first + File.pathSeparator).orElse("") + EditedClass.CLASS_PATH;
         List<String> options = List.of(
@@ -68,12 +69,8 @@ final class Machine implements AutoCloseable {
                 "-D" + Shop.IN_CENTS + "=" + build.inCents());
         ProcessBuilder command = Programs.java(classPath, program.getName(), options, arguments.split(" ", -1));
         command.command().addAll(0, enter);
-        Process process = command.directory(disk.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
-                .start();
-        processes.add(process);
-        return process;
+        daemons.add(Daemon.start(command.directory(disk.toFile()), output));
+        return daemons.getLast();
     }
 
     /** Runs a command that must succeed, and returns its output. */
@@ -83,7 +80,7 @@ final class Machine implements AutoCloseable {
 
     String run(int exitCode, String arguments) throws IOException, InterruptedException {
         Path output = Files.createTempFile(disk.getParent(), name, ".out");
-        int ended = start(output, arguments).waitFor();
+        int ended = start(output, arguments).process().waitFor();
         String printed = Files.readString(output);
         assertThat(ended).as("%s: shop %s%n%s", name, arguments, printed).isEqualTo(exitCode);
         return printed;
@@ -93,16 +90,15 @@ final class Machine implements AutoCloseable {
         return disk.resolveSibling(name + ".log");
     }
 
-    Process startReplica(String home, String fingerprint) throws IOException {
+    Daemon startReplica(String home, String fingerprint) throws IOException {
         replica = start(log(), "replica " + home + " --http 0 --fingerprint " + fingerprint);
         return replica;
     }
 
     /** Sends SIGTERM, and waits. */
-    void stopReplica() throws InterruptedException {
-        assertThat(replica.isAlive()).as("the replica of %s runs", name).isTrue();
-        replica.destroy();
-        replica.waitFor();
+    void stopReplica() {
+        assertThat(replica.isRunning()).as("the replica of %s runs", name).isTrue();
+        replica.stop();
     }
 
     /** Copies a file to another party, under another name there. */
@@ -121,7 +117,7 @@ final class Machine implements AutoCloseable {
     /** Kills all its processes. */
     @Override
     public void close() {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
+        daemons.forEach(daemon -> daemon.process().destroyForcibly());
+        daemons.forEach(Daemon::kill);
     }
 }

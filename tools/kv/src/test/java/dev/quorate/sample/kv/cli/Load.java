@@ -5,18 +5,19 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
+import dev.quorate.sample.kv.load.LoadLoop;
 import dev.quorate.testing.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Clients that have a number of operations carried out as fast as they can, several of each at a time. */
 final class Load implements AutoCloseable {
@@ -25,7 +26,6 @@ final class Load implements AutoCloseable {
     private final AtomicLong completed = new AtomicLong();
     private final AtomicLong lastNanos = new AtomicLong();
     private final AtomicLong longestGapNanos = new AtomicLong();
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     private Load(int outstanding) {
         this.outstanding = outstanding;
@@ -69,43 +69,38 @@ final class Load implements AutoCloseable {
         return rateWhile(() -> System.nanoTime() - end < 0);
     }
 
-    private IntFunction<CompletableFuture<Void>> put(int valueBytes, int keys) {
-        return i -> {
+    private BiFunction<KvClient, Integer, CompletableFuture<Void>> put(int valueBytes, int keys) {
+        return (client, i) -> {
             byte[] value = new byte[valueBytes];
             // Not the same twice, so that nothing could be saved.
             for (int at = 0; at < valueBytes; at++) {
                 value[at] = (byte) (i * 31 + at * 7);
             }
-            return clients.get(i % clients.size()).put(Writers.text("key-" + i % keys), Bytes.wrap(value));
+            return client.put(Writers.text("key-" + i % keys), Bytes.wrap(value));
         };
     }
 
     /** Has nothing done, {@code count} times. */
     void noops(int count) throws InterruptedException {
-        run(i -> i < count, i -> clients.get(i % clients.size()).noop(Bytes.EMPTY, 0));
+        run(i -> i < count, (client, _) -> client.noop(Bytes.EMPTY, 0));
     }
 
-    private void run(IntPredicate goesOn, IntFunction<CompletableFuture<Void>> operation) throws InterruptedException {
-        Semaphore room = new Semaphore(clients.size() * outstanding);
+    private void run(IntPredicate goesOn, BiFunction<KvClient, Integer, CompletableFuture<Void>> operation)
+            throws InterruptedException {
+        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger sent = new AtomicInteger();
         longestGapNanos.set(0);
         lastNanos.set(System.nanoTime());
-        for (int i = 0; goesOn.test(i) && failure.get() == null; i++) {
-            room.acquire();
-            CompletableFuture<?> _ = operation.apply(i).whenComplete((done, thrown) -> {
-                if (thrown != null) {
-                    failure.compareAndSet(null, thrown);
-                }
-                one();
-                room.release();
-            });
-        }
-        room.acquire(clients.size() * outstanding);
-        if (failure.get() != null) {
-            throw new AssertionError("an operation failed", failure.get());
-        }
+        LoadLoop.run(
+                IntStream.range(0, clients.size() * outstanding)
+                        .mapToObj(caller -> clients.get(caller % clients.size()))
+                        .<LoadLoop.Caller>map(client -> () -> operation.apply(client, sent.getAndIncrement()))
+                        .toList(),
+                _ -> goesOn.test(asked.getAndIncrement()),
+                (_, _) -> countResult());
     }
 
-    private void one() {
+    private void countResult() {
         completed.incrementAndGet();
         long now = System.nanoTime();
         long gap = now - lastNanos.getAndSet(now);

@@ -10,10 +10,14 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
+import dev.quorate.sample.kv.cli.local.Wire;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +36,15 @@ class DelayingPrimaryTest {
 
     private record Outcome(long view, List<String> suspicions) {}
 
+    private final List<Wire> wires = new ArrayList<>();
+
+    @AfterEach
+    void closeWires() throws IOException {
+        for (Wire wire : wires) {
+            wire.close();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void thePrimaryIsReplacedAndTheLogSaysWhy(Protocol protocol) throws Exception {
@@ -48,16 +61,15 @@ class DelayingPrimaryTest {
         assertThat(run(protocol, 0).view()).isZero();
     }
 
-    private static Outcome run(Protocol protocol, int trialSeconds) throws Exception {
-        try (SlowLinks links = new SlowLinks(DELAY);
-                LocalCluster cluster = Experiment.create(
-                        Experiment.plan(protocol, ReplicaProcess.QUICK_START, 1).with(LIMITS))) {
+    private Outcome run(Protocol protocol, int trialSeconds) throws Exception {
+        try (LocalCluster cluster = Experiment.create(
+                Experiment.plan(protocol, ReplicaProcess.QUICK_START, 1).with(LIMITS))) {
             // Only the replicas get this limit, so the client compares primaries in any case.
             Limits limits = cluster.config().limits().with(Limit.PRIMARY_TRIAL_SECONDS, trialSeconds);
             Files.writeString(
                     cluster.folder().files().configFile(),
                     cluster.config().withLimits(limits).toYaml());
-            start(cluster, links);
+            start(cluster);
             try (Load load = Load.connect(cluster, 1, 1)) {
                 BftClient client = load.client(0).bft();
                 cluster.awaitReady(client);
@@ -74,7 +86,7 @@ class DelayingPrimaryTest {
     }
 
     /** Replica 0 dials all others. It starts last, when the folder's configuration names the slow links as their addresses. */
-    private static void start(LocalCluster cluster, SlowLinks links) throws Exception {
+    private void start(LocalCluster cluster) throws Exception {
         Experiment.keepIfAsked(cluster);
         List<ReplicaInfo> backups = cluster.config().replicas().stream().skip(1).toList();
         for (ReplicaInfo backup : backups) {
@@ -84,7 +96,10 @@ class DelayingPrimaryTest {
         String yaml = Files.readString(file);
         for (ReplicaInfo backup : backups) {
             cluster.replica(backup.id()).awaitListening();
-            yaml = yaml.replace(backup.host() + ":" + backup.port(), backup.host() + ":" + links.to(backup.port()));
+            wires.add(new Wire(backup.port(), DELAY, () -> true));
+            yaml = yaml.replace(
+                    backup.host() + ":" + backup.port(),
+                    backup.host() + ":" + wires.getLast().port());
         }
         Files.writeString(file, yaml);
         cluster.start(new ReplicaId(0));

@@ -7,6 +7,8 @@ import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.sample.kv.load.LoadClock;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,9 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -107,10 +107,10 @@ record Bench(
         }
     }
 
-    private List<Supplier<CompletableFuture<Void>>> senders(List<KvClient> clients) {
+    private List<LoadLoop.Caller> senders(List<KvClient> clients) {
         Bytes padding = Bytes.wrap(new byte[valueBytes()]);
         return clients.stream()
-                .<Supplier<CompletableFuture<Void>>>map(client -> () -> send(client, padding))
+                .<LoadLoop.Caller>map(client -> () -> send(client, padding))
                 .toList();
     }
 
@@ -141,19 +141,15 @@ record Bench(
         // A replica's first scrape takes seconds under load, which would distort the first run.
         meter.traffic().join();
         BenchMeter.Views firstView = meter.view().join();
-        try (BenchClock clock = new BenchClock()) {
-            BenchLoop loop = new BenchLoop(load, senders(clients), clock, before, measured, runs);
-            BenchLoop scans = new BenchLoop(
-                    new BenchLoad(1, 1, OptionalInt.empty()),
-                    scanners.stream()
-                            .<Supplier<CompletableFuture<Void>>>map(
-                                    client -> () -> state.orElseThrow().scan(client))
-                            .toList(),
-                    clock,
-                    before,
-                    measured,
-                    runs);
-            CompletableFuture<Void> end = CompletableFuture.allOf(loop.start(), scans.start());
+        try (LoadClock clock = new LoadClock()) {
+            BenchPeriods periods = new BenchPeriods(clock, before, measured, runs);
+            LoadLoop loop = periods.loop();
+            LoadLoop scans = new BenchPeriods(clock, before, measured, runs).loop();
+            List<LoadLoop.Caller> scanning = scanners.stream()
+                    .<LoadLoop.Caller>map(client -> () -> state.orElseThrow().scan(client))
+                    .toList();
+            CompletableFuture<Void> end =
+                    CompletableFuture.allOf(periods.start(load, senders(clients)), scans.startClosed(scanning));
             BenchSeconds seconds = new BenchSeconds(loop, clock, before, progress);
             List<BenchMeter.Reading> readings = new ArrayList<>();
             seconds.watchUntil(before);
@@ -165,8 +161,8 @@ record Bench(
             // The last requests end by themselves, with a result or with the client's timeout.
             end.join();
             List<BenchRun> outcomes = IntStream.range(0, runs)
-                    .mapToObj(run ->
-                            BenchMeter.Reading.between(readings.get(run), readings.get(run + 1), loop.latencies(run)))
+                    .mapToObj(run -> BenchMeter.Reading.between(
+                            readings.get(run), readings.get(run + 1), periods.latencies(run)))
                     .toList();
             return new BenchResult(
                     load,

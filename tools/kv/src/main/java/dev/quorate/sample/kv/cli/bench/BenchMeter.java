@@ -4,6 +4,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.core.ReplicaStatus;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,7 @@ final class BenchMeter {
         }
     }
 
-    Reading read(BenchLoop loop) throws InterruptedException {
+    Reading read(LoadLoop loop) throws InterruptedException {
         long now = System.nanoTime();
         long answered = loop.answered();
         long offered = loop.offered();

@@ -7,12 +7,13 @@ import dev.quorate.operator.cli.Progress;
 import dev.quorate.operator.cli.StatusProbe;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
+import dev.quorate.sample.kv.load.LoadClock;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * How long a killed replica needs until it is ready: it votes, and has executed what the others had a moment ago. Times count from
@@ -30,8 +31,7 @@ record BenchRecovery(
     private static final Duration ROUND = Duration.ofMillis(500);
     private static final long POLL_MILLIS = 50;
 
-    static BenchRecovery measure(
-            LocalCluster cluster, BenchLoad load, List<Supplier<CompletableFuture<Void>>> senders, Progress progress)
+    static BenchRecovery measure(LocalCluster cluster, BenchLoad load, List<LoadLoop.Caller> senders, Progress progress)
             throws IOException, InterruptedException {
         // The last replica is not the primary, unless many views have ended.
         ReplicaId victim = new ReplicaId(cluster.config().n() - 1);
@@ -42,9 +42,10 @@ record BenchRecovery(
         progress.say("starting " + victim + " with an empty store");
         kill(cluster, victim);
         LocalCluster.delete(cluster.folder().files().storeDirectory(victim.value()));
-        try (BenchClock clock = new BenchClock()) {
-            BenchLoop loop = new BenchLoop(load, senders, clock, Duration.ZERO, LIMIT, 1);
-            CompletableFuture<Void> end = loop.start();
+        try (LoadClock clock = new LoadClock()) {
+            BenchPeriods periods = new BenchPeriods(clock, Duration.ZERO, LIMIT, 1);
+            LoadLoop loop = periods.loop();
+            CompletableFuture<Void> end = periods.start(load, senders);
             try {
                 double catchUp = secondsUntilReady(cluster, victim);
                 return new BenchRecovery(

@@ -1,6 +1,8 @@
 package dev.quorate.sample.kv.cli.bench;
 
 import dev.quorate.operator.cli.Progress;
+import dev.quorate.sample.kv.load.LoadClock;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Follows a load second by second, and says how it goes. */
 final class BenchSeconds {
-    private final BenchLoop loop;
-    private final BenchClock clock;
+    private final LoadLoop loop;
+    private final LoadClock clock;
     private final Duration warmup;
     private final Progress progress;
 
@@ -18,7 +20,7 @@ final class BenchSeconds {
 
     private long before;
 
-    BenchSeconds(BenchLoop loop, BenchClock clock, Duration warmup, Progress progress) {
+    BenchSeconds(LoadLoop loop, LoadClock clock, Duration warmup, Progress progress) {
         this.loop = loop;
         this.clock = clock;
         this.warmup = warmup;

@@ -1,32 +1,47 @@
 package dev.quorate.sample.kv.cli.local;
 
 import dev.quorate.crypto.threads.Schedulers;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Passes connections on to a port of this machine, for as long as it may. Thread-safe. */
-final class Wire implements Closeable {
+public final class Wire implements Closeable {
     private static final int BACKLOG = 16;
 
     private final int target;
+    private final Duration delay;
     private final BooleanSupplier isWhole;
     private final ServerSocket server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-    /** @param isWhole whether connections may exist now; {@link #check} tells that this has changed */
-    Wire(int target, BooleanSupplier isWhole) throws IOException {
+    /**
+     * Listens on a free port.
+     *
+     * @param delay holds back what is sent to the target
+     * @param isWhole whether connections may exist now; {@link #check} tells that this has changed
+     */
+    public Wire(int target, Duration delay, BooleanSupplier isWhole) throws IOException {
         this.target = target;
+        this.delay = delay;
         this.isWhole = isWhole;
         Schedulers.runAside("wire", this::accept);
     }
 
-    int port() {
+    public int port() {
         return server.getLocalPort();
     }
 
@@ -57,7 +72,11 @@ final class Wire implements Closeable {
             sockets.add(far);
             check(); // Perhaps it was cut before they were known.
             Schedulers.runAside("wire", () -> copy(far, near));
-            copy(near, far);
+            if (delay.isZero()) {
+                copy(near, far);
+            } else {
+                copyLater(near.getInputStream(), far.getOutputStream());
+            }
         } catch (IOException e) {
             // The replica does not run, or the connection was closed: both ends notice.
         } finally {
@@ -72,6 +91,16 @@ final class Wire implements Closeable {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException e) {
             // One of the ends has closed.
+        }
+    }
+
+    private void copyLater(InputStream from, OutputStream to) throws IOException {
+        try (ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor(Schedulers.daemons("wire"))) {
+            byte[] buffer = new byte[1 << 16];
+            for (int length; (length = from.read(buffer)) >= 0; ) {
+                ByteArrayInputStream bytes = new ByteArrayInputStream(Arrays.copyOf(buffer, length));
+                var _ = later.schedule(() -> bytes.transferTo(to), delay.toNanos(), TimeUnit.NANOSECONDS);
+            }
         }
     }
 

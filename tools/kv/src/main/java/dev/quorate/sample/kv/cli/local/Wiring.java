@@ -7,6 +7,7 @@ import dev.quorate.crypto.files.DurableWrite;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class Wiring implements AutoCloseable {
     /** Takes the replicas' files out of a directory of which none has started yet. */
     public Wiring(KvFolder folder) throws IOException {
         this.folders = reroute(folder, (from, to) -> {
-            Wire wire = new Wire(to.port(), () -> !isIsolated(from.id()) && !isIsolated(to.id()));
+            Wire wire = new Wire(to.port(), Duration.ZERO, () -> !isIsolated(from.id()) && !isIsolated(to.id()));
             wires.add(wire);
             return wire.port();
         });

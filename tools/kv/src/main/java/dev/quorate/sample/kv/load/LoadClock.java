@@ -1,11 +1,11 @@
-package dev.quorate.sample.kv.cli.bench;
+package dev.quorate.sample.kv.load;
 
 import dev.quorate.crypto.threads.Schedulers;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** This machine's time since it was made, for one load. */
-final class BenchClock implements BenchLoop.Clock, AutoCloseable {
+public final class LoadClock implements LoadLoop.Clock, AutoCloseable {
     private final long start = System.nanoTime();
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, Schedulers.daemons("bench-timer"));

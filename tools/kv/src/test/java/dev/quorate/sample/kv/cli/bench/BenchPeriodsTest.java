@@ -3,6 +3,7 @@ package dev.quorate.sample.kv.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.InvocationException;
+import dev.quorate.sample.kv.load.LoadLoop;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,19 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 /** Loads on a cluster that answers when the test says so, on virtual time. */
-class BenchLoopTest {
+class BenchPeriodsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final VirtualTime time = new VirtualTime();
     private int underWay;
     private int mostUnderWay;
 
-    private static final class VirtualTime implements BenchLoop.Clock {
+    private static final class VirtualTime implements LoadLoop.Clock {
         private record Task(long at, Runnable what) {}
 
         private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::at));
@@ -51,8 +51,8 @@ class BenchLoopTest {
     }
 
     /** A load of one client, run to its end. {@code takes} tells in ms how long a request takes that is sent at some ms. */
-    private BenchLoop run(BenchLoad load, Duration warmup, int seconds, int runs, LongUnaryOperator takes) {
-        Supplier<CompletableFuture<Void>> client = () -> {
+    private BenchPeriods run(BenchLoad load, Duration warmup, int seconds, int runs, LongUnaryOperator takes) {
+        LoadLoop.Caller client = () -> {
             CompletableFuture<Void> result = new CompletableFuture<>();
             mostUnderWay = Math.max(mostUnderWay, ++underWay);
             time.after(millis(takes.applyAsLong(time.now / millis(1))), () -> {
@@ -61,12 +61,11 @@ class BenchLoopTest {
             });
             return result;
         };
-        BenchLoop loop = new BenchLoop(
-                load, Collections.nCopies(load.clients(), client), time, warmup, Duration.ofSeconds(seconds), runs);
-        CompletableFuture<Void> end = loop.start();
+        BenchPeriods periods = new BenchPeriods(time, warmup, Duration.ofSeconds(seconds), runs);
+        CompletableFuture<Void> end = periods.start(load, Collections.nCopies(load.clients(), client));
         time.runToTheEnd();
         assertThat(end).isCompleted();
-        return loop;
+        return periods;
     }
 
     private static long millis(long number) {
@@ -92,8 +91,8 @@ class BenchLoopTest {
 
     @Test
     void atARateAPauseShowsInAllRequestsThatWereDueMeanwhile() {
-        BenchLoop loop = run(rate(1, 8, 100), SECOND, 10, 1, BenchLoopTest::withAPause);
-        Histogram latencies = loop.latencies(0);
+        BenchPeriods periods = run(rate(1, 8, 100), SECOND, 10, 1, BenchPeriodsTest::withAPause);
+        Histogram latencies = periods.latencies(0);
         assertThat(latencies.getTotalCount()).isEqualTo(1_000);
         assertThat(millis(latencies, 89)).isBetween(0.9, 1.1);
         assertThat(millis(latencies, 95)).isBetween(480.0, 520.0);
@@ -103,72 +102,76 @@ class BenchLoopTest {
 
     @Test
     void inAClosedLoopItShowsInThoseThatWereUnderWay() {
-        BenchLoop loop = run(closed(1, 8), SECOND, 10, 1, BenchLoopTest::withAPause);
-        assertThat(millis(loop.latencies(0), 99.9)).isBetween(0.9, 1.1);
-        assertThat(millis(loop.latencies(0), 100)).isBetween(990.0, 1_010.0);
+        BenchPeriods periods = run(closed(1, 8), SECOND, 10, 1, BenchPeriodsTest::withAPause);
+        assertThat(millis(periods.latencies(0), 99.9)).isBetween(0.9, 1.1);
+        assertThat(millis(periods.latencies(0), 100)).isBetween(990.0, 1_010.0);
         assertThat(mostUnderWay).isEqualTo(8);
     }
 
     @Test
     void aRateIsOfferedWhateverTheClientsDoWithIt() {
-        Supplier<CompletableFuture<Void>> refuses = () -> CompletableFuture.failedFuture(
+        LoadLoop.Caller refuses = () -> CompletableFuture.failedFuture(
                 new CompletionException(new InvocationException(InvocationException.Reason.OVERLOADED, "too many")));
-        Supplier<CompletableFuture<Void>> isSlow = () -> {
+        LoadLoop.Caller isSlow = () -> {
             CompletableFuture<Void> result = new CompletableFuture<>();
             time.after(millis(5_000), () -> result.complete(null));
             return result;
         };
-        BenchLoop loop = new BenchLoop(rate(2, 1, 20), List.of(refuses, isSlow), time, Duration.ZERO, SECOND, 1);
-        CompletableFuture<Void> end = loop.start();
+        BenchPeriods periods = new BenchPeriods(time, Duration.ZERO, SECOND, 1);
+        CompletableFuture<Void> end = periods.start(rate(2, 1, 20), List.of(refuses, isSlow));
         time.runToTheEnd();
         assertThat(end).isCompleted();
-        assertThat(List.of(loop.offered(), loop.refused(), loop.answered(), loop.failed()))
+        assertThat(List.of(
+                        periods.loop().offered(),
+                        periods.loop().refused(),
+                        periods.loop().answered(),
+                        periods.loop().failed()))
                 .containsExactly(20L, 10L, 10L, 0L);
-        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(10);
+        assertThat(periods.latencies(0).getTotalCount()).isEqualTo(10);
     }
 
     @Test
     void whatCouldNotBeOfferedInTheWarmUpIsLeftThere() {
-        Supplier<CompletableFuture<Void>> blocksAtFirst = () -> {
+        LoadLoop.Caller blocksAtFirst = () -> {
             time.now = Math.max(time.now, millis(1_000));
             return CompletableFuture.completedFuture(null);
         };
-        BenchLoop loop = new BenchLoop(rate(1, 1, 20), List.of(blocksAtFirst), time, SECOND, SECOND, 1);
-        CompletableFuture<Void> end = loop.start();
+        BenchPeriods periods = new BenchPeriods(time, SECOND, SECOND, 1);
+        CompletableFuture<Void> end = periods.start(rate(1, 1, 20), List.of(blocksAtFirst));
         time.runToTheEnd();
         assertThat(end).isCompleted();
-        assertThat(loop.offered()).isEqualTo(21);
+        assertThat(periods.loop().offered()).isEqualTo(21);
     }
 
     @Test
     void theLatenciesOfTheWarmUpAreLeftThere() {
-        BenchLoop loop = run(rate(1, 1, 20), SECOND, 10, 1, at -> at < 1_000 ? 500 : 1);
-        assertThat(loop.latencies(0).getTotalCount()).isEqualTo(200);
-        assertThat(millis(loop.latencies(0), 100)).isLessThan(2);
+        BenchPeriods periods = run(rate(1, 1, 20), SECOND, 10, 1, at -> at < 1_000 ? 500 : 1);
+        assertThat(periods.latencies(0).getTotalCount()).isEqualTo(200);
+        assertThat(millis(periods.latencies(0), 100)).isLessThan(2);
     }
 
     @Test
     void eachRunHasItsOwnLatencies() {
-        BenchLoop loop = run(closed(2, 1), SECOND, 2, 3, at -> at < 3_000 ? 10 : at < 5_000 ? 20 : 40);
+        BenchPeriods periods = run(closed(2, 1), SECOND, 2, 3, at -> at < 3_000 ? 10 : at < 5_000 ? 20 : 40);
         assertThat(List.of(0, 1, 2)).allSatisfy(run -> {
-            assertThat(millis(loop.latencies(run), 50)).isBetween(9.9 * (1 << run), 10.1 * (1 << run));
-            assertThat(loop.latencies(run).getTotalCount()).isEqualTo(400 >> run);
+            assertThat(millis(periods.latencies(run), 50)).isBetween(9.9 * (1 << run), 10.1 * (1 << run));
+            assertThat(periods.latencies(run).getTotalCount()).isEqualTo(400 >> run);
         });
     }
 
     @Test
     void aRequestThatFailsIsCountedAndLeadsToTheNextOne() {
-        Supplier<CompletableFuture<Void>> client = () -> {
+        LoadLoop.Caller client = () -> {
             CompletableFuture<Void> result = new CompletableFuture<>();
             time.after(millis(100), () -> result.completeExceptionally(new IllegalStateException("no")));
             return result;
         };
-        BenchLoop loop = new BenchLoop(closed(1, 1), List.of(client), time, Duration.ZERO, SECOND, 1);
-        CompletableFuture<Void> end = loop.start();
+        BenchPeriods periods = new BenchPeriods(time, Duration.ZERO, SECOND, 1);
+        CompletableFuture<Void> end = periods.start(closed(1, 1), List.of(client));
         time.runToTheEnd();
         assertThat(end).isCompleted();
-        assertThat(loop.failed()).isEqualTo(10);
-        assertThat(loop.lastFailure()).hasMessage("no");
-        assertThat(loop.answered()).isZero();
+        assertThat(periods.loop().failed()).isEqualTo(10);
+        assertThat(periods.loop().lastFailure()).hasMessage("no");
+        assertThat(periods.loop().answered()).isZero();
     }
 }

@@ -1,21 +1,19 @@
 package dev.quorate.benchmark.compare;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.crypto.Bytes;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ClosedLoopTest {
-    private final Map<Bytes, Bytes> entries = new HashMap<>();
+class KeyValueCallsTest {
+    private final Map<Bytes, Bytes> entries = new ConcurrentHashMap<>();
     private final Contender store = new Contender() {
         @Override
         public Gauges gauges() {
@@ -37,8 +35,7 @@ class ClosedLoopTest {
 
         @Override
         public CompletableFuture<Void> put(int connection, byte[] key, byte[] value) {
-            entries.put(Bytes.wrap(key), Bytes.wrap(value));
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.runAsync(() -> entries.put(Bytes.wrap(key), Bytes.wrap(value)));
         }
 
         @Override
@@ -54,18 +51,18 @@ class ClosedLoopTest {
 
     @BeforeEach
     void fill() throws InterruptedException {
-        new ClosedLoop(store, Call.WRITES).fill();
+        new KeyValueCalls(store, Call.WRITES).fill();
     }
 
-    private Turn run(Call call) throws IOException, InterruptedException {
-        return new ClosedLoop(store, call).run(new Load(1, 64), Duration.ZERO);
+    private void run(Call call) throws InterruptedException {
+        new KeyValueCalls(store, call).repeat(new Load(1, 64), 64);
     }
 
     @Test
     void readsFindTheEntriesAfterWrites() throws Exception {
         run(Call.WRITES);
 
-        assertThat(run(Call.ORDERED_READS).callsPerSecond()).isPositive();
+        assertThatNoException().isThrownBy(() -> run(Call.ORDERED_READS));
     }
 
     @Test

@@ -1,0 +1,2 @@
+/** The load generator of all benchmarks. */
+package dev.quorate.sample.kv.load;
