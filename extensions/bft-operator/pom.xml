@@ -29,7 +29,7 @@
       <artifactId>bft-objects</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <!-- For clusters that sign by native code: whoever asks them has to do so, too. -->

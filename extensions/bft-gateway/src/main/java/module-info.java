@@ -3,7 +3,7 @@ open module dev.quorate.gateway {
     requires transitive dev.quorate.objects;
     requires transitive dev.quorate.operator;
     requires dev.quorate.transport;
-    requires com.fasterxml.jackson.databind;
+    requires tools.jackson.databind;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.http;

@@ -1,7 +1,7 @@
 /** Metrics, health and a page about clusters, over HTTP. */
 open module dev.quorate.monitor {
     requires transitive dev.quorate.transport;
-    requires com.fasterxml.jackson.core;
+    requires tools.jackson.core;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.http;

@@ -4,7 +4,7 @@ open module dev.quorate.operator {
     requires static dev.quorate.crypto.corretto;
     requires dev.quorate.monitor;
     requires dev.quorate.objects;
-    requires com.fasterxml.jackson.core;
+    requires tools.jackson.core;
     requires transitive info.picocli;
     requires org.bouncycastle.provider;
 

@@ -53,13 +53,16 @@ public enum Library {
             "io.netty.handler.ssl.SslContext",
             "io.netty.handler.codec.http.HttpMethod"),
     JACKSON(
-            "com.fasterxml.jackson.core:*",
-            "2.18",
-            "2.23.1",
-            "jackson-2-bom.version",
-            List.of("com.fasterxml.jackson.core.StreamReadConstraints#getMaxTokenCount"),
-            "com.fasterxml.jackson.core.JsonParser",
-            "com.fasterxml.jackson.databind.JavaType"),
+            "tools.jackson.core:*",
+            "3.1",
+            "3.3.0",
+            "jackson-bom.version",
+            // The second fails to initialise with old annotations, which Jackson 2 and 3 share.
+            List.of(
+                    "tools.jackson.core.JsonParser#readString",
+                    "tools.jackson.databind.introspect.JacksonAnnotationIntrospector"),
+            "tools.jackson.core.JsonParser",
+            "tools.jackson.databind.JavaType"),
     MICROMETER(
             "io.micrometer:*",
             "1.13",

@@ -2,7 +2,6 @@ package dev.quorate.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.ports.Ports;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Callers repeat their calls at two gateways, which are killed in turn. The primary is killed, too, and one replica lies. */
 @Tag("long")

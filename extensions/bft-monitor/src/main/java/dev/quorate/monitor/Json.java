@@ -1,17 +1,17 @@
 package dev.quorate.monitor;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Collects a JSON object, in the order of its members. */
 final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     private final Map<String, Object> members = new LinkedHashMap<>();
 
@@ -21,32 +21,30 @@ final class Json {
         return this;
     }
 
-    private static void write(Object value, JsonGenerator out) throws IOException {
-        if (value instanceof Json object) {
-            out.writeStartObject();
-            for (Map.Entry<String, Object> member : object.members.entrySet()) {
-                out.writeFieldName(member.getKey());
-                write(member.getValue(), out);
+    private static void write(Object value, JsonGenerator out) {
+        switch (value) {
+            case Json object -> {
+                out.writeStartObject();
+                object.members.forEach((name, member) -> write(member, out.writeName(name)));
+                out.writeEndObject();
             }
-            out.writeEndObject();
-        } else if (value instanceof Collection<?> values) {
-            out.writeStartArray();
-            for (Object each : values) {
-                write(each, out);
+            case Collection<?> values -> {
+                out.writeStartArray();
+                values.forEach(each -> write(each, out));
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else {
-            out.writeObject(value);
+            case Double number -> out.writeNumber(number);
+            case Number number -> out.writeNumber(number.toString());
+            case Boolean truth -> out.writeBoolean(truth);
+            case null, default -> out.writeString((String) value);
         }
     }
 
     @Override
     public String toString() {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(text)) {
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             write(this, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }

@@ -1,6 +1,5 @@
 package dev.quorate.trace;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 
 /**
  * A trace as the page reads it: messages as arrows, everything else as marks, each as columns of numbers. -1 stands for
@@ -71,6 +72,8 @@ final class TraceData {
     static void write(Trace trace, Appendable out) throws IOException {
         try (JsonGenerator json = TraceJson.to(out)) {
             new TraceData(trace).write(trace, json);
+        } catch (JacksonIOException e) {
+            throw e.getCause();
         }
     }
 
@@ -147,10 +150,10 @@ final class TraceData {
         return columns;
     }
 
-    private void write(Trace trace, JsonGenerator json) throws IOException {
+    private void write(Trace trace, JsonGenerator json) {
         json.writeStartObject();
-        json.writeStringField("title", trace.title());
-        json.writeNumberField("forgotten", trace.forgotten());
+        json.writeStringProperty("title", trace.title());
+        json.writeNumberProperty("forgotten", trace.forgotten());
         write(
                 json,
                 "facts",
@@ -175,27 +178,28 @@ final class TraceData {
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, String name, String[] names, List<List<Long>> columns)
-            throws IOException {
-        json.writeObjectFieldStart(name);
+    private static void write(JsonGenerator json, String name, String[] names, List<List<Long>> columns) {
+        json.writeObjectPropertyStart(name);
         for (int i = 0; i < names.length; i++) {
             write(json, names[i], columns.get(i));
         }
         json.writeEndObject();
     }
 
-    private static void write(JsonGenerator json, String name, List<?> values) throws IOException {
-        json.writeFieldName(name);
+    private static void write(JsonGenerator json, String name, List<?> values) {
+        json.writeName(name);
         write(json, values);
     }
 
-    private static void write(JsonGenerator json, List<?> values) throws IOException {
+    private static void write(JsonGenerator json, List<?> values) {
         json.writeStartArray();
         for (Object value : values) {
             if (value instanceof List<?> inner) {
                 write(json, inner);
+            } else if (value instanceof Number number) {
+                json.writeNumber(number.longValue());
             } else {
-                json.writeObject(value);
+                json.writeString((String) value);
             }
         }
         json.writeEndArray();

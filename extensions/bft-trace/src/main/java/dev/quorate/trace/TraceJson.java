@@ -1,29 +1,30 @@
 package dev.quorate.trace;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Makes writers of JSON that may stand inside a script element of an HTML page: whatever could end the element, begin a comment,
  * or end a line of JavaScript is escaped.
  */
 final class TraceJson {
-    private static final JsonFactory FACTORY =
-            new JsonFactoryBuilder().characterEscapes(new Markup()).build();
+    private static final JsonFactory FACTORY = JsonFactory.builderWithJackson2Defaults()
+            .characterEscapes(new Markup())
+            .build();
 
     private TraceJson() {}
 
     /** Closing the generator leaves {@code out} open. */
-    static JsonGenerator to(Appendable out) throws IOException {
-        return FACTORY.createGenerator(new Writer() {
+    static JsonGenerator to(Appendable out) {
+        return FACTORY.createGenerator(ObjectWriteContext.empty(), new Writer() {
             @Override
             public void write(char[] text, int offset, int length) throws IOException {
                 out.append(CharBuffer.wrap(text, offset, length));

@@ -2,7 +2,6 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.testing.Programs;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("long")
 class FirmsGuideTest {
@@ -37,7 +37,7 @@ class FirmsGuideTest {
             String text = new ObjectMapper()
                     .readTree(reader.project.resolve("sale.receipt").toFile())
                     .get("receipt")
-                    .asText();
+                    .asString("");
             byte[] receipt = Receipt.decode(Bytes.wrap(text.getBytes(StandardCharsets.UTF_8)))
                     .encode()
                     .toArray();

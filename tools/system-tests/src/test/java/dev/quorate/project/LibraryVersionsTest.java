@@ -70,7 +70,7 @@ class LibraryVersionsTest {
                 "io.netty:netty-transport:4.1.118.Final",
                 "io.netty:netty-handler:4.1.118.Final",
                 "io.micrometer:micrometer-registry-prometheus:1.12.13",
-                "com.fasterxml.jackson.core:jackson-core:2.17.2"
+                "tools.jackson.core:jackson-core:3.0.4"
             })
     void aJarThatIsTooOldIsNamed(String artifact) throws Exception {
         assertThat(run(classPathWith(false, artifact)))
@@ -141,9 +141,8 @@ class LibraryVersionsTest {
                 true,
                 "com.google.protobuf:protobuf-java:4.31.1",
                 "org.bouncycastle:bcprov-jdk18on:1.84",
-                "org.bouncycastle:bcprov-jdk18on:1.84",
                 "io.netty:netty-codec-http:4.2.0.Final",
-                "com.fasterxml.jackson.core:jackson-databind:2.18.0",
+                "tools.jackson.core:jackson-databind:3.1.0",
                 "io.micrometer:micrometer-registry-prometheus:1.13.0");
 
         assertThat(Linkage.missingOn(classPath)).isEmpty();

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.core.ReplicaHealth;
 import dev.quorate.project.Sources.Source;
 import java.io.IOException;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Keeps the alerting rules, Grafana's dashboard and the guide in step with what a replica exports and logs. */
 class MonitoringFilesTest {
@@ -102,7 +102,7 @@ class MonitoringFilesTest {
         List<Map<String, String>> rules = new ArrayList<>();
         for (JsonNode panel : json.readTree(Pages.text(GRAFANA)).get("panels")) {
             for (JsonNode target : panel.path("targets")) {
-                String query = target.get("expr").asText();
+                String query = target.get("expr").asString("");
                 assertThat(query).as("keeps clusters apart").contains("job=\"$job\"");
                 assertThat(query).as("works at any scrape interval").doesNotContainPattern("rate\\([^)]*\\[\\d");
                 rules.add(Map.of("record", "query" + rules.size(), "expr", query.replace("$__rate_interval", "4m")));

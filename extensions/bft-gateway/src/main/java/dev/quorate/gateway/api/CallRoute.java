@@ -1,6 +1,5 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Calls one method, with or without a receipt. */
 final class CallRoute {
@@ -169,12 +169,12 @@ final class CallRoute {
             Json.Content value = decode(receipt.result());
             return out -> {
                 out.writeStartObject();
-                out.writeFieldName("result");
+                out.writeName("result");
                 value.writeTo(out);
                 if (storedNames.isPresent()) {
-                    out.writeObjectField(SIGNED_AS, storedNames.get());
+                    out.writePOJOProperty(SIGNED_AS, storedNames.get());
                 }
-                out.writeStringField(RECEIPT, receipt.toText());
+                out.writeStringProperty(RECEIPT, receipt.toText());
                 out.writeEndObject();
             };
         } catch (InvocationException | Problem e) {

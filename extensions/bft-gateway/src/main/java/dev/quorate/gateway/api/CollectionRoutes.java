@@ -1,7 +1,5 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.json.Json;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Watches, reads and proves the entries of one collection. */
 final class CollectionRoutes<K, V> {
@@ -89,7 +89,7 @@ final class CollectionRoutes<K, V> {
 
     private static void describe(ObjectNode operation, String name, String description, Mapping mapping) {
         ObjectNode parameter = OpenApi.parameter(operation, "query", name, description);
-        if (mapping.isText() || mapping.schema().path("type").asText().matches("integer|boolean")) {
+        if (mapping.isText() || mapping.schema().path("type").asString("").matches("integer|boolean")) {
             parameter.set("schema", mapping.schema());
         } else {
             // Generators would write an object or an array in a form of their own.
@@ -126,7 +126,7 @@ final class CollectionRoutes<K, V> {
     private static Optional<Object> read(Route.Request request, String name, Mapping mapping) {
         return request.parameter(name).map(text -> {
             try {
-                return mapping.reader().apply(mapping.isText() ? new TextNode(text) : Json.read(text));
+                return mapping.reader().apply(mapping.isText() ? new StringNode(text) : Json.read(text));
             } catch (IllegalArgumentException e) {
                 throw new Mistake(name + ": " + e.getMessage(), e);
             }

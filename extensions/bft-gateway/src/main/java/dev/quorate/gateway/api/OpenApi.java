@@ -1,7 +1,5 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.crypto.Digest;
 import dev.quorate.gateway.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The parts of a description in OpenAPI 3.1. */
 final class OpenApi {
@@ -56,8 +56,8 @@ final class OpenApi {
     static List<String> queryOf(ObjectNode operation) {
         List<String> names = new ArrayList<>();
         for (JsonNode parameter : operation.path("parameters")) {
-            if (parameter.path("in").asText().equals("query")) {
-                names.add(parameter.path("name").asText());
+            if (parameter.path("in").asString("").equals("query")) {
+                names.add(parameter.path("name").asString(""));
             }
         }
         return names;

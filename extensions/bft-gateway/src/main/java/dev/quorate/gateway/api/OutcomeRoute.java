@@ -1,16 +1,15 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mistake;
 import dev.quorate.operator.inspect.ProblemKind;
-import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tells what became of the first call with a key.
@@ -48,10 +47,10 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
         });
     }
 
-    private void write(CallKey.Outcome outcome, JsonGenerator out) throws IOException {
+    private void write(CallKey.Outcome outcome, JsonGenerator out) {
         out.writeStartObject();
-        out.writeStringField("method", outcome.method());
-        out.writeStringField("time", outcome.time().toString());
+        out.writeStringProperty("method", outcome.method());
+        out.writeStringProperty("time", outcome.time().toString());
         Json.Content content;
         String member;
         try {
@@ -61,7 +60,7 @@ record OutcomeRoute(BftClient client, Map<String, CallRoute> calls) {
             content = Problem.of(e, calls.values().stream().anyMatch(CallRoute::mayThrow))::writeTo;
             member = "problem";
         }
-        out.writeFieldName(member);
+        out.writeName(member);
         content.writeTo(out);
         out.writeEndObject();
     }

@@ -1,15 +1,14 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.operator.inspect.ProblemKind;
-import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An error as in RFC 9457. Its member {@code outcome} tells whether the request has taken effect. */
 public final class Problem extends RuntimeException {
@@ -135,15 +134,15 @@ public final class Problem extends RuntimeException {
         return Json.write(this::writeTo);
     }
 
-    void writeTo(JsonGenerator out) throws IOException {
+    void writeTo(JsonGenerator out) {
         out.writeStartObject();
-        out.writeStringField("type", kind.type());
-        out.writeStringField("title", kind.title());
-        out.writeNumberField("status", kind.status());
-        out.writeStringField("outcome", outcome);
-        out.writeStringField("detail", getMessage());
+        out.writeStringProperty("type", kind.type());
+        out.writeStringProperty("title", kind.title());
+        out.writeNumberProperty("status", kind.status());
+        out.writeStringProperty("outcome", outcome);
+        out.writeStringProperty("detail", getMessage());
         for (Map.Entry<String, Json.Content> member : more.entrySet()) {
-            out.writeFieldName(member.getKey());
+            out.writeName(member.getKey());
             member.getValue().writeTo(out);
         }
         out.writeEndObject();
@@ -162,7 +161,7 @@ public final class Problem extends RuntimeException {
                 .distinct()
                 .forEach(members.putObject("outcome").put("type", "string").putArray("enum")::add);
         members.set("detail", Json.schema("string"));
-        members.fieldNames().forEachRemaining(schema.putArray("required")::add);
+        members.propertyNames().forEach(schema.putArray("required")::add);
         members.set(CallRoute.RECEIPT, Json.schema("string"));
         return schema;
     }

@@ -1,6 +1,5 @@
 package dev.quorate.gateway.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.gateway.json.Json;
 import dev.quorate.gateway.json.Mistake;
 import dev.quorate.operator.inspect.ProblemKind;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One path of a gateway.

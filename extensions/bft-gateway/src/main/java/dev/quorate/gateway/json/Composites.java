@@ -2,9 +2,6 @@ package dev.quorate.gateway.json;
 
 import static dev.quorate.gateway.json.Mapping.require;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.objects.codec.ArgumentLimits;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +17,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Mappings that are made of others. */
 final class Composites {
@@ -52,7 +52,7 @@ final class Composites {
                     out.writeStartObject();
                     int i = 0;
                     for (Map.Entry<String, Mapping> member : members.entrySet()) {
-                        out.writeFieldName(member.getKey());
+                        out.writeName(member.getKey());
                         member.getValue().write(((Object[]) values)[i++], out);
                     }
                     out.writeEndObject();
@@ -75,7 +75,7 @@ final class Composites {
                 schema,
                 json -> {
                     require(json.isObject() && json.size() == 1, expected);
-                    String name = json.fieldNames().next();
+                    String name = json.propertyNames().iterator().next();
                     require(named.containsKey(name) && json.hasNonNull(name), expected);
                     return named.get(name).read(json.get(name), name);
                 },
@@ -87,7 +87,7 @@ final class Composites {
                                     .findFirst()
                                     .orElseThrow();
                     out.writeStartObject();
-                    out.writeFieldName(type.getSimpleName());
+                    out.writeName(type.getSimpleName());
                     classes.get(type).write(value, out);
                     out.writeEndObject();
                 });
@@ -173,7 +173,7 @@ final class Composites {
                 (map, out) -> {
                     out.writeStartObject();
                     for (Map.Entry<?, ?> entry : ((Map<?, ?>) map).entrySet()) {
-                        out.writeFieldName(Objects.requireNonNull((String) entry.getKey(), "a map has the key null"));
+                        out.writeName(Objects.requireNonNull((String) entry.getKey(), "a map has the key null"));
                         value.write(entry.getValue(), out);
                     }
                     out.writeEndObject();

@@ -1,9 +1,9 @@
 package dev.quorate.gateway.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigDecimal;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Bounds the digits for which the exponents in one JSON text stand. A constructor that rounds {@code "1e1000"} writes all its zeros, so
@@ -15,7 +15,7 @@ final class Exponents extends JsonNodeFactory {
 
     private long digits;
 
-    private final class Member extends TextNode {
+    private final class Member extends StringNode {
         private static final long serialVersionUID = 1;
 
         Member(String text) {
@@ -23,13 +23,13 @@ final class Exponents extends JsonNodeFactory {
         }
 
         void charge(BigDecimal value) {
-            digits += Math.max(0, Math.abs((long) value.scale()) - textValue().length());
+            digits += Math.max(0, Math.abs((long) value.scale()) - stringValue().length());
             Mapping.require(digits <= MAX_DIGITS, "exponents of at most " + MAX_DIGITS + " in all numbers together");
         }
     }
 
     @Override
-    public TextNode textNode(String text) {
+    public StringNode stringNode(String text) {
         return new Member(text);
     }
 

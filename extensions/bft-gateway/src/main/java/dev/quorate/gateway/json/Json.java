@@ -1,50 +1,54 @@
 package dev.quorate.gateway.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads JSON strictly and within limits, and writes it. Thread-safe. */
 public final class Json {
     private static final int MAX_DEPTH = 64;
     private static final int MAX_NUMBER_LENGTH = 100;
+    private static final int MAX_STRING_LENGTH = 20_000_000;
 
     /** A tree takes far more memory than its text. */
     private static final int MAX_TOKENS = 250_000;
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(MAX_DEPTH)
-                    .maxNumberLength(MAX_NUMBER_LENGTH)
-                    .maxTokenCount(MAX_TOKENS)
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builderWithJackson2Defaults()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(MAX_DEPTH)
+                            .maxNumberLength(MAX_NUMBER_LENGTH)
+                            .maxStringLength(MAX_STRING_LENGTH)
+                            .maxTokenCount(MAX_TOKENS)
+                            .build())
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    // The keys of maps are names, too. They must not pile up in a table.
+                    .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                    .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                     .build())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            // The keys of maps are names, too. They must not pile up in a table.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .build());
+            .configureForJackson2()
+            .build();
 
     /** Writes one value. */
     @FunctionalInterface
     public interface Content {
-        void writeTo(JsonGenerator out) throws IOException;
+        void writeTo(JsonGenerator out);
     }
 
     private Json() {}
@@ -78,15 +82,13 @@ public final class Json {
                     "The JSON exceeds a limit, so send less: "
                             + e.getOriginalMessage().replaceFirst(", from `.*`", ""),
                     e);
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
             // Jackson's advice is about its own options, which the caller cannot set.
             String why = e.getOriginalMessage()
                     .replaceFirst("(?s)(: enable `| \\((not recognized as|start marker|for \\w+ starting)).*", "");
             throw new Mistake(
                     "Invalid JSON in line " + at.getLineNr() + ", column " + at.getColumnNr() + ": " + why, e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -99,25 +101,19 @@ public final class Json {
 
     /** Writes one line to a stream, which stays open. */
     public static void write(Content content, OutputStream stream) {
-        try (JsonGenerator out = MAPPER.createGenerator(stream).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+        try (JsonGenerator out = MAPPER.createGenerator(stream)) {
             out.setCharacterEscapes(LineBreaks.ESCAPES);
             content.writeTo(out);
             out.writeRaw('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
     /** Indented and in ASCII, so that it survives any terminal's encoding. */
     public static String pretty(JsonNode json) {
-        try {
-            return MAPPER.writerWithDefaultPrettyPrinter()
-                            .with(JsonWriteFeature.ESCAPE_NON_ASCII)
-                            .writeValueAsString(json)
-                    + "\n";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return MAPPER.writerWithDefaultPrettyPrinter()
+                        .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+                        .writeValueAsString(json)
+                + "\n";
     }
 
     public static ObjectNode object() {

@@ -1,9 +1,9 @@
 package dev.quorate.gateway.json;
 
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.io.SerializedString;
 import java.util.HexFormat;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.io.SerializedString;
 
 /** Escapes Unicode's line breaks, too. Python splits a stream's lines at them, so a value could otherwise forge an event. */
 final class LineBreaks extends CharacterEscapes {

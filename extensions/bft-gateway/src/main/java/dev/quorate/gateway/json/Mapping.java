@@ -1,11 +1,10 @@
 package dev.quorate.gateway.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How the values of one type are read, written and described. The three are made in one place, so that they agree.
@@ -17,7 +16,7 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
     /** Writes a value. */
     @FunctionalInterface
     public interface Writer {
-        void write(Object value, JsonGenerator out) throws IOException;
+        void write(Object value, JsonGenerator out);
     }
 
     /** What JSON's null stands for. */
@@ -55,7 +54,7 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
         }
     }
 
-    public void write(Object value, JsonGenerator out) throws IOException {
+    public void write(Object value, JsonGenerator out) {
         if (value == null) {
             out.writeNull();
         } else {
@@ -65,7 +64,7 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
 
     /** Whether its JSON is a string. */
     public boolean isText() {
-        return schema.path("type").asText().equals("string");
+        return schema.path("type").asString("").equals("string");
     }
 
     /** The mapping of a type that is made from this one, and has the same JSON. */

@@ -1,8 +1,5 @@
 package dev.quorate.gateway.json;
 
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.RecordMaker;
 import dev.quorate.objects.codec.Version;
@@ -36,10 +33,13 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.type.TypeFactory;
 
 /** Makes the {@link Mapping} of each type that replicated objects allow, and collects the schemas that have names. For one thread. */
 public final class Mappings {
-    private static final TypeFactory TYPES = TypeFactory.defaultInstance();
+    private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
 
     private static final Set<Class<?>> PLAIN_VALUES = Set.of(
             String.class, byte[].class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class, Void.class);

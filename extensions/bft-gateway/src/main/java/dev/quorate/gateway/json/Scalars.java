@@ -2,9 +2,6 @@ package dev.quorate.gateway.json;
 
 import static dev.quorate.gateway.json.Mapping.require;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.quorate.objects.codec.ArgumentLimits;
 import dev.quorate.objects.codec.Untyped;
 import java.lang.invoke.MethodType;
@@ -29,6 +26,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The types that have no parts. What JavaScript would round is a string. */
 final class Scalars {
@@ -107,8 +107,8 @@ final class Scalars {
         return new Mapping(
                 schema,
                 json -> {
-                    require(constants.containsKey(json.textValue()), expected);
-                    return constants.get(json.textValue());
+                    require(json.isString() && constants.containsKey(json.stringValue()), expected);
+                    return constants.get(json.stringValue());
                 },
                 (value, out) -> out.writeString(((Enum<?>) value).name()));
     }
@@ -172,9 +172,11 @@ final class Scalars {
                 new Mapping(
                         schema,
                         json -> {
-                            require(json.isNumber() || NOT_FINITE.contains(json.asText()), "a number without quotes");
-                            T value = parse.apply(json.asText());
-                            require(json.isTextual() || Double.isFinite(value.doubleValue()), "a smaller number");
+                            require(
+                                    json.isNumber() || NOT_FINITE.contains(json.asString("")),
+                                    "a number without quotes");
+                            T value = parse.apply(json.asString(""));
+                            require(json.isString() || Double.isFinite(value.doubleValue()), "a smaller number");
                             return value;
                         },
                         writer));
@@ -200,10 +202,10 @@ final class Scalars {
                 new Mapping(
                         schema,
                         json -> {
-                            require(json.isTextual(), expected);
+                            require(json.isString(), expected);
                             T value;
                             try {
-                                value = parse.apply(json.textValue());
+                                value = parse.apply(json.stringValue());
                             } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
                                 throw new Mistake("expected " + expected);
                             }

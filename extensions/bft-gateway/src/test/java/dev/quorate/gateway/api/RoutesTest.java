@@ -3,7 +3,6 @@ package dev.quorate.gateway.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
@@ -31,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 class RoutesTest {
     private static final String PAY = "{'transfer':{'from':'bank','to':'ann','cents':'9007199254740993'}}";
@@ -130,8 +130,9 @@ class RoutesTest {
                         .toArray(String[]::new));
         return Json.read(out.toString()).get("paths").properties().stream()
                 .filter(path -> path.getValue().findParents("in").stream()
-                        .anyMatch(parameter -> parameter.get("name").asText().equals(CallRoute.KEY)
-                                && parameter.path("required").asBoolean()))
+                        .anyMatch(
+                                parameter -> parameter.get("name").asString("").equals(CallRoute.KEY)
+                                        && parameter.path("required").asBoolean()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -274,12 +275,11 @@ class RoutesTest {
     void theDescriptionHasEveryPathAndEverySchemaThatItNames() {
         JsonNode document =
                 Json.read(ask(Routes.DESCRIPTION, Map.of(), "").join().body().takeAll());
-        assertThat(document.get("openapi").asText()).isEqualTo("3.1.0");
-        assertThat(document.get("paths").fieldNames())
-                .toIterable()
+        assertThat(document.get("openapi").asString("")).isEqualTo("3.1.0");
+        assertThat(document.get("paths").propertyNames())
                 .hasSize(21)
                 .contains("/outcome", "/Bank/balances/proof");
-        assertThat(document.findValuesAsText("$ref"))
+        assertThat(document.findValuesAsString("$ref"))
                 .isNotEmpty()
                 .allMatch(name -> document.at(name.substring(1)).isObject());
         assertThat(document.at("/paths/~1Bank~1transfer/post").toString())
@@ -289,10 +289,10 @@ class RoutesTest {
     @Test
     void theDescriptionSuitsCommonGenerators() {
         JsonNode document = Json.read(Routes.describe(OPTIONAL_KEYS));
-        assertThat(document.at("/servers/0/url").asText()).isEqualTo(".");
+        assertThat(document.at("/servers/0/url").asString("")).isEqualTo(".");
         assertThat(document.at("/paths/~1Bank~1repeat_String/post/responses/200/content/application~1json/schema"))
                 .hasToString("{}");
-        assertThat(new Mappings().of(double.class).schema().findValuesAsText("format"))
+        assertThat(new Mappings().of(double.class).schema().findValuesAsString("format"))
                 .containsExactly("double");
     }
 
@@ -337,7 +337,7 @@ class RoutesTest {
         List<String> bank = List.of("[\"bank\"]");
         String first = text(ask("/Bank/turnover/read", Map.of("prefix", bank, "limit", List.of("1")), ""));
         assertThat(first).contains("'ann'").doesNotContain("'bob'");
-        List<String> cursor = Json.read(first.replace('\'', '"')).findValuesAsText("next");
+        List<String> cursor = Json.read(first.replace('\'', '"')).findValuesAsString("next");
         assertThat(text(ask("/Bank/turnover/read", Map.of("prefix", bank, "cursor", cursor), "")))
                 .isEqualTo("{'entries':[{'key':{'from':'bank','to':'bob'},'value':'9007199254740993'}],'next':null}");
         assertThat(text(ask("/Bank/balances/read", Map.of("cursor", cursor), "")))

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -64,6 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Gives the same answers of a gateway to check-receipt and to check_receipt.py. Apostrophes stand for quotes. */
 @Tag("long")
@@ -249,7 +249,7 @@ class CheckersAgreeTest {
                 .isEqualTo(
                         outcome.isEmpty() ? 2 : List.of("returned", "answered").contains(outcome) ? 0 : 3);
         JsonNode json = Json.read(exit != 2 ? out.toString() : "{}");
-        assertThat(json.path("outcome").asText()).isEqualTo(outcome);
+        assertThat(json.path("outcome").asString("")).isEqualTo(outcome);
         files.add(file);
         printed.add(json);
     }
@@ -402,7 +402,7 @@ class CheckersAgreeTest {
         Programs.find("jq", "jq");
         open(Protocol.PBFT);
         String answer = post(Shop.class, "invoice", "{}").split("\r\n\r\n", 2)[1];
-        String receipt = Json.read(answer).get("receipt").asText();
+        String receipt = Json.read(answer).get("receipt").asString("");
         Random random = new Random(1);
         List<String> honest = List.of(
                 answer, "Hello {name}\n" + receipt, answer.replace("\\n", "\\n\n> "), answer.replace("\\n", "\\\nn"));

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.proof.ProofText;
@@ -51,6 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** Gives the same proofs to check-proof and to check_receipt.py. Apostrophes stand for quotes. */
 @Tag("long")
@@ -215,7 +215,7 @@ class ProofCheckersAgreeTest {
         for (Key key : keys) {
             depot.file(key);
             JsonNode shown = accept(0, FILES.prove(client, Span.key(key)).get().encode());
-            assertThat(shown.at("/entries/0/key/text").asText()).isEqualTo(key.text());
+            assertThat(shown.at("/entries/0/key/text").asString("")).isEqualTo(key.text());
         }
 
         // The replicas take any cursor within the range. Each of these differs from a key in one byte.
@@ -237,7 +237,8 @@ class ProofCheckersAgreeTest {
             accept(0, proof(receipt.encode().toArray(), all.declarations().first()));
         }
         assertThat(samples)
-                .map(sample -> sample.printed().get("range").fieldNames().next())
+                .map(sample ->
+                        sample.printed().get("range").propertyNames().iterator().next())
                 .contains("after", "fromBytes");
         assertScriptAgrees();
     }
@@ -401,7 +402,9 @@ class ProofCheckersAgreeTest {
             Sample sample = samples.get(i);
             JsonNode shown = Json.read(lines.get(i));
             if (sample.exit() == 2) {
-                assertThat(shown.get("exit").asText()).startsWith("refused: ").contains(sample.refusal());
+                assertThat(shown.get("exit").asString(""))
+                        .startsWith("refused: ")
+                        .contains(sample.refusal());
                 continue;
             }
             assertThat(shown.get("exit")).as(lines.get(i)).hasToString(String.valueOf(sample.exit()));

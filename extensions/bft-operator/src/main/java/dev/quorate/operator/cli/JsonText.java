@@ -1,16 +1,8 @@
 package dev.quorate.operator.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.objects.codec.Untyped;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -26,13 +18,26 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Writes {@link Untyped} values as JSON. The text is ASCII, so that no value can steer a terminal or break a line. */
 public final class JsonText {
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactory.builderWithJackson2Defaults()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             // The text is in memory already.
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -61,12 +66,10 @@ public final class JsonText {
 
     /** Writes a value without a line break, and without flushing. */
     public static void write(Object value, Writer to) {
-        try (JsonGenerator out = JSON.createGenerator(to)
-                .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
-                .disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM)) {
+        try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), to)) {
             generate(value, out);
-        } catch (IOException e) {
-            throw CliException.failure("the output is incomplete: " + e.getMessage(), e);
+        } catch (JacksonIOException e) {
+            throw CliException.failure("the output is incomplete: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -88,12 +91,12 @@ public final class JsonText {
         out.printf("%n}%n").flush();
     }
 
-    private static void generate(Object value, JsonGenerator out) throws IOException {
+    private static void generate(Object value, JsonGenerator out) {
         switch (value) {
             case Map<?, ?> members -> {
                 out.writeStartObject();
                 for (Map.Entry<?, ?> member : members.entrySet()) {
-                    out.writeFieldName((String) member.getKey());
+                    out.writeName((String) member.getKey());
                     generate(member.getValue(), out);
                 }
                 out.writeEndObject();
@@ -114,8 +117,15 @@ public final class JsonText {
             }
             case Numeral number -> out.writeNumber(number.text());
             case Long _, Instant _ -> out.writeString(Untyped.text(value));
-            case Bytes bytes -> out.writeObject(bytes.unsafeArray());
-            case null, default -> out.writeObject(value);
+            case String text -> out.writeString(text);
+            case Bytes bytes -> out.writeBinary(bytes.unsafeArray());
+            case byte[] bytes -> out.writeBinary(bytes);
+            case Boolean truth -> out.writeBoolean(truth);
+            case Float number -> out.writeNumber(number);
+            case Double number -> out.writeNumber(number);
+            case Number number -> out.writeNumber(number.toString());
+            case null -> out.writeNull();
+            default -> throw new IllegalArgumentException(value.getClass() + " has no JSON");
         }
     }
 
@@ -156,11 +166,11 @@ public final class JsonText {
 
     /** Whether not even the first value in a string is whole. */
     public static boolean isCut(String text) {
-        try (JsonParser in = JSON.createParser(text)) {
+        try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), text)) {
             in.nextToken();
             in.skipChildren();
             return false;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return true;
         }
     }
@@ -206,9 +216,9 @@ public final class JsonText {
     private static Map<String, Object> read(String text, Predicate<String> isWanted, Function<String, Object> numbers) {
         Map<String, Object> members = Untyped.object();
         long maxTokens = MAX_TOKENS;
-        try (JsonParser in = JSON.createParser(unescapeSurrogates(text))) {
+        try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), unescapeSurrogates(text))) {
             boolean isObject = in.nextToken() == JsonToken.START_OBJECT;
-            while (isObject && members.size() <= MAX_MEMBERS && in.nextToken() == JsonToken.FIELD_NAME) {
+            while (isObject && members.size() <= MAX_MEMBERS && in.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = in.currentName();
                 if (isWanted.test(name)) {
                     members.put(name, readValue(in.nextToken(), in, maxTokens, numbers));
@@ -220,7 +230,7 @@ public final class JsonText {
                 }
             }
             return in.nextToken() == null ? members : Map.of();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return Map.of();
         }
     }
@@ -236,8 +246,7 @@ public final class JsonText {
                         found.group(1) == null ? "$0" : Character.toString(Integer.parseInt(found.group(1), 16)));
     }
 
-    private static Object readValue(JsonToken first, JsonParser in, long maxTokens, Function<String, Object> numbers)
-            throws IOException {
+    private static Object readValue(JsonToken first, JsonParser in, long maxTokens, Function<String, Object> numbers) {
         if (in.currentTokenCount() > maxTokens) {
             throw CliException.mistake(
                     "the JSON has too many values for this heap. If it is the right file, raise Java's -Xmx");
@@ -245,7 +254,7 @@ public final class JsonText {
         return switch (first) {
             case START_OBJECT -> {
                 Map<String, Object> members = Untyped.object();
-                while (in.nextToken() == JsonToken.FIELD_NAME) {
+                while (in.nextToken() == JsonToken.PROPERTY_NAME) {
                     members.put(in.currentName(), readValue(in.nextToken(), in, maxTokens, numbers));
                 }
                 yield members;
@@ -259,8 +268,8 @@ public final class JsonText {
             }
             case VALUE_NULL -> null;
             case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
-            case VALUE_STRING -> in.getText();
-            default -> numbers.apply(in.getText());
+            case VALUE_STRING -> in.getString();
+            default -> numbers.apply(in.getString());
         };
     }
 }

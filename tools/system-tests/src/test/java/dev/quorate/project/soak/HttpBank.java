@@ -1,7 +1,5 @@
 package dev.quorate.project.soak;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorate.project.Daemon;
 import dev.quorate.testing.Patience;
 import java.io.BufferedReader;
@@ -15,6 +13,8 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Calls the bank through the gateway. An {@link IOException} means that a retry may help. */
 final class HttpBank {
@@ -73,7 +73,7 @@ final class HttpBank {
         }
         for (JsonNode change : JSON.readTree(event.getOrDefault("data", "[]"))) {
             if (!change.get("value").isNull()) {
-                watcher.onLine(change.get("key").asLong(), change.get("value").asText());
+                watcher.onLine(change.get("key").asLong(), change.get("value").asString(""));
             }
         }
         lastEvent = event.getOrDefault("id", lastEvent);

@@ -1,6 +1,5 @@
 package dev.quorate.project.soak;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.InvocationException.Reason;
 import dev.quorate.core.receipt.Receipt;
@@ -15,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import tools.jackson.core.JacksonException;
 
 /** What the clients were told. Some of it is checked at once, and the rest against the replay. Thread-safe. */
 final class Observations {
@@ -77,7 +77,7 @@ final class Observations {
             throw e;
         } catch (Exception e) {
             Throwable failure = e instanceof ExecutionException ? e.getCause() : e;
-            boolean isExpected = (failure instanceof IOException && !(failure instanceof JsonProcessingException))
+            boolean isExpected = (failure instanceof IOException && !(failure instanceof JacksonException))
                     || (failure instanceof InvocationException known
                             && Set.of(Reason.TIMEOUT, Reason.OVERLOADED).contains(known.reason()));
             findings.require(isExpected, "a call of " + Thread.currentThread().getName() + " fails", failure);

@@ -73,7 +73,7 @@ class LossyNetworkTest {
 
         runLoad(office, "before");
         assertThat(replicas).allMatch(Daemon::isRunning);
-        replicas.remove(0).destroyForcibly().waitFor();
+        replicas.remove(0).kill();
         runLoad(office, "after");
 
         assertThat(replicas).allMatch(Daemon::isRunning);

@@ -1,6 +1,5 @@
 package dev.quorate.sample.kv.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvalidProofException;
@@ -45,6 +44,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The store as a gateway serves it: once with texts, which people can type, and once with any bytes.
@@ -104,7 +104,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     private boolean shows(JsonNode answer, ProvenRange proven) {
         Mapping mapping = new Mappings().of(Mappings.generic(Proof.class, type, type));
         try {
-            Proof<T, T> expected = shown(proven, answer.path("proof").asText());
+            Proof<T, T> expected = shown(proven, answer.path("proof").asString(""));
             return answer.equals(Json.read(Json.write(out -> mapping.write(expected, out))));
         } catch (Problem notText) {
             return false;

@@ -2,7 +2,6 @@ package dev.quorate.sample.kv.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.quorate.core.InvalidProofException;
 import dev.quorate.core.StateProof;
 import dev.quorate.core.proof.ProofText;
@@ -27,6 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /** {@code kv check-proof}. */
 @Command(
@@ -54,7 +54,7 @@ final class KvCheckProofCommand implements Callable<Integer> {
             String text = ProofFile.isBinary(Bytes.wrap(given)) ? "" : TextFiles.lenient(given);
             Optional<JsonNode> answer = gatewayAnswer(text);
             ProofFile proof = ProofFile.of(
-                    Bytes.wrap(answer.map(json -> json.get("proof").asText().getBytes(UTF_8))
+                    Bytes.wrap(answer.map(json -> json.get("proof").asString("").getBytes(UTF_8))
                             .orElse(given)));
             if (proof.isOfObjects()) {
                 return new CheckProofCommand().check(evidence, given);

@@ -1,16 +1,15 @@
 package dev.quorate.sample.kv.cli.bench;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.quorate.operator.cli.DurabilityName;
 import dev.quorate.sample.kv.cli.local.ReplicaTraffic;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** What {@code kv bench} prints at its end, for programs. Figures are medians of the runs, which follow one by one. */
 final class BenchJson {
@@ -23,70 +22,70 @@ final class BenchJson {
     /** One object, on one line. */
     static String of(BenchReport report, BenchResult result, Bench.Outcome outcome) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+        try (JsonGenerator out =
+                JsonFactory.builderWithJackson2Defaults().build().createGenerator(ObjectWriteContext.empty(), text)) {
             BenchJson json = new BenchJson(out);
             out.writeStartObject();
             json.terms(report, result.load());
             json.result(result);
             json.outcome(outcome);
             out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    private void terms(BenchReport report, BenchLoad load) throws IOException {
+    private void terms(BenchReport report, BenchLoad load) {
         Bench bench = report.bench();
-        out.writeStringField("protocol", report.config().protocol().configName());
-        out.writeStringField(
+        out.writeStringProperty("protocol", report.config().protocol().configName());
+        out.writeStringProperty(
                 "durability", report.durability().map(DurabilityName::nameOf).orElse(null));
-        out.writeNumberField("replicas", report.config().n());
-        out.writeNumberField("clients", load.clients());
-        out.writeNumberField("pipeline", load.underWay());
-        out.writeObjectField("rate", load.rate().isPresent() ? load.rate().getAsInt() : null);
-        out.writeNumberField("requestBytes", bench.valueBytes());
-        out.writeNumberField("replyBytes", bench.replyBytes());
-        out.writeNumberField("stateMib", bench.state().map(BenchState::mib).orElse(0));
-        out.writeNumberField(
+        out.writeNumberProperty("replicas", report.config().n());
+        out.writeNumberProperty("clients", load.clients());
+        out.writeNumberProperty("pipeline", load.underWay());
+        out.writePOJOProperty("rate", load.rate().isPresent() ? load.rate().getAsInt() : null);
+        out.writeNumberProperty("requestBytes", bench.valueBytes());
+        out.writeNumberProperty("replyBytes", bench.replyBytes());
+        out.writeNumberProperty("stateMib", bench.state().map(BenchState::mib).orElse(0));
+        out.writeNumberProperty(
                 "entryBytes", bench.state().map(BenchState::entryBytes).orElse(0));
-        out.writeStringField(
+        out.writeStringProperty(
                 "workload",
                 bench.state().flatMap(BenchState::mix).map(BenchMix::toString).orElse(null));
-        out.writeStringField(
+        out.writeStringProperty(
                 "keys", bench.state().map(state -> state.keys().toString()).orElse(null));
-        out.writeBooleanField("scanner", bench.state().filter(BenchState::scans).isPresent());
-        out.writeBooleanField("fastReads", report.config().fastReads());
+        out.writeBooleanProperty(
+                "scanner", bench.state().filter(BenchState::scans).isPresent());
+        out.writeBooleanProperty("fastReads", report.config().fastReads());
         number("warmupSeconds", 3, bench.warmup().toMillis() / 1e3);
         number("seconds", 3, bench.measured().toMillis() / 1e3);
     }
 
-    private void result(BenchResult result) throws IOException {
-        out.writeNumberField("failed", result.failed());
+    private void result(BenchResult result) {
+        out.writeNumberProperty("failed", result.failed());
         number("warmupViewChanges", 0, result.warmupViewChanges());
         number("viewChanges", 0, result.viewChanges());
         figures(result.runs());
-        out.writeArrayFieldStart("runs");
+        out.writeArrayPropertyStart("runs");
         for (BenchRun run : result.runs()) {
             out.writeStartObject();
             figures(List.of(run));
             out.writeEndObject();
         }
         out.writeEndArray();
-        out.writeArrayFieldStart("perSecond");
+        out.writeArrayPropertyStart("perSecond");
         for (long requests : result.perSecond()) {
             out.writeNumber(requests);
         }
         out.writeEndArray();
     }
 
-    private void outcome(Bench.Outcome outcome) throws IOException {
-        out.writeArrayFieldStart("footprints");
+    private void outcome(Bench.Outcome outcome) {
+        out.writeArrayPropertyStart("footprints");
         for (BenchFootprint footprint : outcome.footprints()) {
             footprint(footprint);
         }
         out.writeEndArray();
-        out.writeFieldName("recovery");
+        out.writeName("recovery");
         if (outcome.recovery().isPresent()) {
             recovery(outcome.recovery().get());
         } else {
@@ -94,30 +93,30 @@ final class BenchJson {
         }
     }
 
-    private void footprint(BenchFootprint footprint) throws IOException {
+    private void footprint(BenchFootprint footprint) {
         out.writeStartObject();
         number("peakResidentMib", 1, footprint.peakResidentMib());
         number("storeMib", 1, footprint.storeMib());
         out.writeEndObject();
     }
 
-    private void recovery(BenchRecovery recovery) throws IOException {
+    private void recovery(BenchRecovery recovery) {
         out.writeStartObject();
         number("restartSeconds", 2, recovery.restartSeconds());
         number("catchUpSeconds", 2, recovery.catchUpSeconds());
         number("requestsPerSecond", 1, recovery.requestsPerSecond());
-        out.writeNumberField("failed", recovery.failed());
-        out.writeFieldName("footprint");
+        out.writeNumberProperty("failed", recovery.failed());
+        out.writeName("footprint");
         footprint(recovery.footprint());
         out.writeEndObject();
     }
 
-    private void figures(List<BenchRun> runs) throws IOException {
+    private void figures(List<BenchRun> runs) {
         number("completed", 0, median(runs, BenchRun::requests));
         number("requestsPerSecond", 1, median(runs, BenchRun::requestsPerSecond));
         number("offeredPerSecond", 1, median(runs, BenchRun::offeredPerSecond));
         number("refusedPerSecond", 1, median(runs, BenchRun::refusedPerSecond));
-        out.writeObjectFieldStart("latencyMillis");
+        out.writeObjectPropertyStart("latencyMillis");
         number("p50", 3, median(runs, run -> run.millis(50)));
         number("p90", 3, median(runs, run -> run.millis(90)));
         number("p99", 3, median(runs, run -> run.millis(99)));
@@ -127,10 +126,10 @@ final class BenchJson {
         costs(runs);
     }
 
-    private void costs(List<BenchRun> runs) throws IOException {
-        out.writeObjectFieldStart("cpuMicrosPerRequest");
+    private void costs(List<BenchRun> runs) {
+        out.writeObjectPropertyStart("cpuMicrosPerRequest");
         number("clients", 1, median(runs, BenchRun::clientCpuMicros));
-        out.writeArrayFieldStart("replicas");
+        out.writeArrayPropertyStart("replicas");
         for (int i = 0; i < runs.get(0).replicaCpuMicros().size(); i++) {
             int replica = i;
             out.writeNumber(
@@ -138,7 +137,7 @@ final class BenchJson {
         }
         out.writeEndArray();
         out.writeEndObject();
-        out.writeObjectFieldStart("replicaTrafficPerRequest");
+        out.writeObjectPropertyStart("replicaTrafficPerRequest");
         number("messagesReceived", 1, median(runs, run -> run.traffic(ReplicaTraffic::received)));
         number("bytesReceived", 1, median(runs, run -> run.traffic(ReplicaTraffic::receivedBytes)));
         number("messagesSent", 1, median(runs, run -> run.traffic(ReplicaTraffic::sent)));
@@ -150,8 +149,8 @@ final class BenchJson {
         return Spread.of(runs.stream().mapToDouble(figure).toArray()).median();
     }
 
-    private void number(String name, int decimals, double value) throws IOException {
-        out.writeNumberField(name, rounded(decimals, value));
+    private void number(String name, int decimals, double value) {
+        out.writeNumberProperty(name, rounded(decimals, value));
     }
 
     /** Null if the figure is unknown. */
