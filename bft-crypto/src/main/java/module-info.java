@@ -1,5 +1,6 @@
 /** Digests, signatures and keys. */
 open module dev.quorate.crypto {
+    requires transitive org.jspecify;
     requires org.bouncycastle.provider;
     requires org.snakeyaml.engine.v2;
 

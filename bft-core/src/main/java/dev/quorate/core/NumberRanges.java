@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -106,7 +107,7 @@ public final class NumberRanges {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof NumberRanges that && ranges.equals(that.ranges);
     }
 

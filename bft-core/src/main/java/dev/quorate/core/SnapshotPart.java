@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class SnapshotPart {
      *
      * @param known returns the piece with a given digest, or null if there is none
      */
-    public void share(Function<Digest, Bytes> known) {
+    public void share(Function<Digest, @Nullable Bytes> known) {
         if (shared) {
             return;
         }

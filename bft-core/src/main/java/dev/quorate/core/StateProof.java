@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.proof.ProofContent;
 import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
@@ -62,7 +63,7 @@ public final class StateProof {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof StateProof that && encoded.equals(that.encoded);
     }
 

@@ -49,4 +49,7 @@
  * {@linkplain dev.quorate.core.wrapper service wrappers} and {@linkplain dev.quorate.core.storage stores} have packages of their
  * own.
  */
+@NullMarked
 package dev.quorate.core;
+
+import org.jspecify.annotations.NullMarked;

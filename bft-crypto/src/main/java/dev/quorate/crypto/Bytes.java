@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -124,14 +125,14 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Takes a part of an array. */
     @FunctionalInterface
-    public interface SliceFunction<T> {
+    public interface SliceFunction<T extends @Nullable Object> {
         T apply(byte[] array, int offset, int length);
     }
 
     /**
      * Hands these bytes to a library that takes a part of an array. The rules of {@link #unsafeArray()} apply. For internal use only.
      */
-    public <T> T unsafeApply(SliceFunction<T> function) {
+    public <T extends @Nullable Object> T unsafeApply(SliceFunction<T> function) {
         return function.apply(array, offset, length);
     }
 
@@ -160,7 +161,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Bytes that
                 && Arrays.equals(array, offset, offset + length, that.array, that.offset, that.offset + that.length);
     }

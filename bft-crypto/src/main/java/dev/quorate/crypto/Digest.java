@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import org.jspecify.annotations.Nullable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -73,7 +74,7 @@ public final class Digest implements Comparable<Digest> {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && Arrays.equals(value, that.value);
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.crypto;
 
+import org.jspecify.annotations.Nullable;
 /** Thrown when an {@linkplain ExternalKey external key}'s signer fails, misses its deadline, or returns an invalid signature. */
 public final class SignerException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -9,7 +10,7 @@ public final class SignerException extends RuntimeException {
      *
      * @since 3.0
      */
-    public SignerException(String reference, String problem, Throwable cause) {
+    public SignerException(String reference, String problem, @Nullable Throwable cause) {
         super("the external key " + reference + " cannot sign: " + problem, cause);
     }
 }

@@ -8,4 +8,7 @@
  *
  * <p>Names in this API call a USIG's <em>generation</em> its {@code epoch}. It is unrelated to the cluster's epochs.
  */
+@NullMarked
 package dev.quorate.usig;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.quorate.core.receipt;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
@@ -194,7 +195,7 @@ public final class Receipt {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
         return other instanceof Receipt that && encoded.equals(that.encoded);
     }
 

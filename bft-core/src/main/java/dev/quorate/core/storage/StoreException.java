@@ -1,5 +1,6 @@
 package dev.quorate.core.storage;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 
 /** Thrown if a store cannot be opened or used. The message says what to do about it. */
@@ -30,7 +31,7 @@ public final class StoreException extends IOException {
         this.reason = reason;
     }
 
-    public StoreException(Reason reason, String message, Throwable cause) {
+    public StoreException(Reason reason, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.reason = reason;
     }

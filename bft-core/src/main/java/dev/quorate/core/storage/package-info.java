@@ -94,4 +94,7 @@
  *   <li>The mark survives: only one of its blocks is written between two syncs, and a status counts once both have it.
  * </ol>
  */
+@NullMarked
 package dev.quorate.core.storage;
+
+import org.jspecify.annotations.NullMarked;

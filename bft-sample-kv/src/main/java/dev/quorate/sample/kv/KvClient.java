@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
@@ -51,7 +52,7 @@ public final class KvClient implements AutoCloseable {
     }
 
     /** Sets the value of a key. */
-    public CompletableFuture<Void> put(Bytes key, Bytes value) {
+    public CompletableFuture<@Nullable Void> put(Bytes key, Bytes value) {
         return invoke(new KvOperation.Put(key, value), Done.class).thenApply(done -> null);
     }
 
@@ -142,12 +143,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     /** Executes a {@linkplain KvOperation.Noop no-op} with the given request padding and result size. */
-    public CompletableFuture<Void> noop(Bytes padding, int resultBytes) {
+    public CompletableFuture<@Nullable Void> noop(Bytes padding, int resultBytes) {
         return invoke(new KvOperation.Noop(padding, resultBytes), Padding.class).thenApply(result -> null);
     }
 
     /** Puts generated entries: see {@link KvOperation.Fill}. */
-    public CompletableFuture<Void> fill(long first, int count, int valueBytes) {
+    public CompletableFuture<@Nullable Void> fill(long first, int count, int valueBytes) {
         return invoke(new KvOperation.Fill(first, count, valueBytes), Done.class)
                 .thenApply(done -> null);
     }
@@ -185,7 +186,7 @@ public final class KvClient implements AutoCloseable {
      * @throws InvocationException if there is none within {@code timeout}, or the operation ended without one
      * @throws KvException if the store refused the operation
      */
-    public static <T> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
+    public static <T extends @Nullable Object> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
         try {
             return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

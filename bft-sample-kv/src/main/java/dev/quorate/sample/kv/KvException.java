@@ -1,5 +1,6 @@
 package dev.quorate.sample.kv;
 
+import org.jspecify.annotations.Nullable;
 /** Thrown when the store refuses an operation or returns an invalid result. The message is not meant to be parsed. */
 public final class KvException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -8,7 +9,7 @@ public final class KvException extends RuntimeException {
         super(message);
     }
 
-    public KvException(String message, Throwable cause) {
+    public KvException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.CodedInputStream;
@@ -51,7 +52,7 @@ public final class DecodedCall {
     }
 
     /** A declared exception: the stored name of its class, and the values of its fields in order. */
-    public record DeclaredException(String name, List<Object> fields) {}
+    public record DeclaredException(String name, List<@Nullable Object> fields) {}
 
     /** A decoded reply. Each part is null if the reply lacks it. */
     private record Reply(Shape shape, Object result, DeclaredException exception, String message) {}
@@ -127,7 +128,7 @@ public final class DecodedCall {
     }
 
     /** Returns the arguments in order, or empty if they are unknown or malformed. */
-    public Optional<List<Object>> arguments() {
+    public Optional<List<@Nullable Object>> arguments() {
         return arguments;
     }
 
@@ -140,7 +141,7 @@ public final class DecodedCall {
      *
      * @throws IllegalStateException unless the outcome is {@link Outcome#RETURNED}
      */
-    public Object result() {
+    public @Nullable Object result() {
         if (outcome != Outcome.RETURNED) {
             throw new IllegalStateException("the call has no result, because its outcome is " + outcome);
         }
@@ -173,7 +174,7 @@ public final class DecodedCall {
     }
 
     /** Returns a new map with the members that the commands print. A part that cannot be decoded appears as {@link Bytes}. */
-    public Map<String, Object> toMap() {
+    public Map<String, @Nullable Object> toMap() {
         Map<String, Object> members = method.isEmpty() ? Untyped.object() : Untyped.object("method", method);
         arguments.ifPresentOrElse(all -> members.put("arguments", all), () -> members.put("callBytes", operation));
         members.put("outcome", outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));

@@ -1,5 +1,6 @@
 package dev.quorate.objects;
 
+import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
@@ -104,7 +105,7 @@ public final class ObjectClient {
      * @throws Exception the exception that the call threw
      * @throws UnfitException unless the interface has exactly one method of that name. Retry the call instead
      */
-    public static Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
+    public static @Nullable Object resultOf(Class<?> type, CallKey.Outcome outcome) throws Exception {
         byte[] result = RecordedCall.replyOf(outcome);
         List<Signature> named = Signature.of(type).stream()
                 .filter(signature -> signature.name().equals(outcome.method()))
@@ -124,7 +125,7 @@ public final class ObjectClient {
      *     {@link DecodedCall} reads any entry
      * @since 2.0
      */
-    public static List<Object> argumentsOf(Class<?> type, JournalEntry entry) {
+    public static List<@Nullable Object> argumentsOf(Class<?> type, JournalEntry entry) {
         return callIn(entry).arguments(type);
     }
 
@@ -133,7 +134,7 @@ public final class ObjectClient {
      *
      * @since 2.0
      */
-    public static List<Object> argumentsOf(Class<?> type, ExecutedCall call) {
+    public static List<@Nullable Object> argumentsOf(Class<?> type, ExecutedCall call) {
         return new RecordedCall(call.operation()).arguments(type);
     }
 
@@ -144,7 +145,7 @@ public final class ObjectClient {
      * @throws Exception the declared exception or the {@link InvocationException} that the call threw
      * @since 2.0
      */
-    public static Object resultOf(Class<?> type, JournalEntry entry) throws Exception {
+    public static @Nullable Object resultOf(Class<?> type, JournalEntry entry) throws Exception {
         byte[] reply = RecordedCall.replyOf(new CallKey.Outcome("", entry.time(), entry.outcome(), entry.value()));
         return callIn(entry).result(type, reply);
     }
@@ -154,7 +155,7 @@ public final class ObjectClient {
      *
      * @since 2.0
      */
-    public static Object resultOf(Class<?> type, ExecutedCall call) throws Exception {
+    public static @Nullable Object resultOf(Class<?> type, ExecutedCall call) throws Exception {
         byte[] reply = RecordedCall.replyOf(new CallKey.Outcome("", call.time(), call.outcome(), call.value()));
         return new RecordedCall(call.operation()).result(type, reply);
     }

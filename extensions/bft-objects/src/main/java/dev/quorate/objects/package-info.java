@@ -22,4 +22,7 @@
  *       {@link Workload}.
  * </dl>
  */
+@NullMarked
 package dev.quorate.objects;
+
+import org.jspecify.annotations.NullMarked;
