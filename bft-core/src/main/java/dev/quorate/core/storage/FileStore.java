@@ -351,12 +351,12 @@ public final class FileStore implements ReplicaStore {
     @Override
     public Optional<DiskUse> inspect() throws StoreException {
         synchronized (logLock) {
-            boolean hasSnapshots = snapshotsLock.tryLock(); // One that is being written checks its own files.
+            boolean holdsSnapshotsLock = snapshotsLock.tryLock(); // One that is being written checks its own files.
             try {
                 checkUsable();
-                attempt(() -> requireFiles(hasSnapshots));
+                attempt(() -> requireFiles(holdsSnapshotsLock));
             } finally {
-                if (hasSnapshots) {
+                if (holdsSnapshotsLock) {
                     snapshotsLock.unlock();
                 }
             }
@@ -365,13 +365,13 @@ public final class FileStore implements ReplicaStore {
     }
 
     /** Writes again what a restart needs and the directory lacks. Only then does it fail for a lock that is gone. */
-    private void requireFiles(boolean hasSnapshots) throws IOException {
+    private void requireFiles(boolean holdsSnapshotsLock) throws IOException {
         for (String segment : log.writer().fileNames()) {
             disk.requirePresent(segment);
         }
         disk.requirePresent(Layout.MARK);
         Set<String> present = new TreeSet<>(disk.list());
-        List<String> written = new ArrayList<>(hasSnapshots ? snapshots.rewriteMissing(present) : List.of());
+        List<String> written = new ArrayList<>(holdsSnapshotsLock ? snapshots.rewriteMissing(present) : List.of());
         if (!present.contains(Layout.IDENTITY)) {
             identity.write(disk);
             written.add(Layout.IDENTITY);

@@ -26,6 +26,7 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
@@ -33,6 +34,8 @@ import tools.jackson.core.json.JsonWriteFeature;
 
 /** Writes {@link Untyped} values as JSON. The text is ASCII, so that no value can steer a terminal or break a line. */
 public final class JsonText {
+    private static final int MAX_DEPTH = 1000;
+
     private static final JsonFactory JSON = JsonFactory.builderWithJackson2Defaults()
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
@@ -40,10 +43,13 @@ public final class JsonText {
             .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             // The text is in memory already.
             .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
                     .maxTokenCount(Long.MAX_VALUE) // Makes the parser count them.
                     .build())
+            .streamWriteConstraints(
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
             .build();
 
     /** A parsed value takes up to 100 bytes of heap. */
