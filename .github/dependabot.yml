@@ -14,7 +14,6 @@ updates:
       - dependency-name: org.codehaus.plexus:plexus-compiler-javac-errorprone
       - dependency-name: net.jqwik:*
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # Replicas parse the signed configurations in a log of level 7 with it, so its verdicts on unusual texts must stay the same.
       - dependency-name: org.snakeyaml:snakeyaml-engine
   - package-ecosystem: github-actions
     directories: [/, /.github/actions/toolchain]

@@ -1,6 +1,5 @@
 package dev.quorate.core;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -9,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** A set of non-negative numbers, written as {@code 1-10,13}. Its memory use is proportional to the number of ranges. Immutable. */
 public final class NumberRanges {

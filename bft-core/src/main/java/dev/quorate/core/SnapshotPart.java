@@ -1,12 +1,12 @@
 package dev.quorate.core;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A section of a service's state that successive snapshots can share. A service that reuses its unchanged parts pays only for

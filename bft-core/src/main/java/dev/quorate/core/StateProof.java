@@ -1,12 +1,12 @@
 package dev.quorate.core;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.proof.ProofContent;
 import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.ClusterHistory;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evidence of what a range of a {@link StateMap} held at a stable checkpoint, as releases up to 1.0 issued it. Anybody who has the cluster's configuration can

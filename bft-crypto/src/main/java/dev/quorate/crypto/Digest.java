@@ -1,10 +1,10 @@
 package dev.quorate.crypto;
 
-import org.jspecify.annotations.Nullable;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A SHA-256 digest: 32 bytes with value equality and unsigned lexicographic order. Immutable. */
 public final class Digest implements Comparable<Digest> {

@@ -1,6 +1,7 @@
 package dev.quorate.crypto;
 
 import org.jspecify.annotations.Nullable;
+
 /** Thrown when an {@linkplain ExternalKey external key}'s signer fails, misses its deadline, or returns an invalid signature. */
 public final class SignerException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -1,6 +1,5 @@
 package dev.quorate.core.receipt;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.ClusterConfig;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call and its result, signed by more than {@code f} replicas. Anybody who has the cluster's configuration can check it,

@@ -1,7 +1,7 @@
 package dev.quorate.core.storage;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown if a store cannot be opened or used. The message says what to do about it. */
 public final class StoreException extends IOException {

@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv;
 
 import org.jspecify.annotations.Nullable;
+
 /** Thrown when bytes are not a valid encoding of an operation or result. */
 public final class FormatException extends Exception {
     private static final long serialVersionUID = 1;

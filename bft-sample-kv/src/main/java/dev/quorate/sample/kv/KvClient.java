@@ -1,6 +1,5 @@
 package dev.quorate.sample.kv;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A typed client for the key-value store, built on {@link BftClient}. Thread-safe.
@@ -186,7 +186,8 @@ public final class KvClient implements AutoCloseable {
      * @throws InvocationException if there is none within {@code timeout}, or the operation ended without one
      * @throws KvException if the store refused the operation
      */
-    public static <T extends @Nullable Object> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
+    public static <T extends @Nullable Object> T await(CompletableFuture<T> future, Duration timeout)
+            throws InterruptedException {
         try {
             return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

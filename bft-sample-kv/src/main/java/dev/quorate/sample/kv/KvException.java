@@ -1,6 +1,7 @@
 package dev.quorate.sample.kv;
 
 import org.jspecify.annotations.Nullable;
+
 /** Thrown when the store refuses an operation or returns an invalid result. The message is not meant to be parsed. */
 public final class KvException extends RuntimeException {
     private static final long serialVersionUID = 1;

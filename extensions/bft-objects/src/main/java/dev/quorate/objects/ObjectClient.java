@@ -1,6 +1,5 @@
 package dev.quorate.objects;
 
-import org.jspecify.annotations.Nullable;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates proxies for replicated objects. Each call on a proxy is an operation that the cluster executes once.

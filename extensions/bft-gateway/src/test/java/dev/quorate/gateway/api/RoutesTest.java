@@ -276,9 +276,7 @@ class RoutesTest {
         JsonNode document =
                 Json.read(ask(Routes.DESCRIPTION, Map.of(), "").join().body().takeAll());
         assertThat(document.get("openapi").asString("")).isEqualTo("3.1.0");
-        assertThat(document.get("paths").propertyNames())
-                .hasSize(21)
-                .contains("/outcome", "/Bank/balances/proof");
+        assertThat(document.get("paths").propertyNames()).hasSize(21).contains("/outcome", "/Bank/balances/proof");
         assertThat(document.findValuesAsString("$ref"))
                 .isNotEmpty()
                 .allMatch(name -> document.at(name.substring(1)).isObject());
