@@ -173,7 +173,7 @@ class ReceiptRoutesTest {
 
     @Test
     void noOperationsShareAnId() {
-        assertThat(Json.read(Routes.describe(List.of(Api.of(Club.class)))).findValuesAsText("operationId"))
+        assertThat(Json.read(Routes.describe(List.of(Api.of(Club.class)))).findValuesAsString("operationId"))
                 .contains("Club_invite_receipt", "receiptOf_Club_invite")
                 .doesNotHaveDuplicates();
     }
