@@ -14,13 +14,17 @@ open module dev.quorate.objects {
     // For the hooks in docs/reference/api.md.
     exports dev.quorate.objects.tools.host;
     exports dev.quorate.objects.call to
-            dev.quorate.gateway;
+            dev.quorate.gateway,
+            dev.quorate.operator;
     exports dev.quorate.objects.codec to
             dev.quorate.gateway,
             dev.quorate.operator;
     exports dev.quorate.objects.inspect to
+            dev.quorate.gateway,
             dev.quorate.operator;
     exports dev.quorate.objects.journal.store to
+            dev.quorate.operator;
+    exports dev.quorate.objects.table to
             dev.quorate.operator;
 
     uses dev.quorate.objects.journal.store.ExportFormat;

@@ -175,6 +175,7 @@ public final class ServiceCheck {
 
     private void enterObject(Held held, EntryPoints entryPoints) {
         addRoot(held);
+        entryPoints.helpers().forEach(helper -> addRoot(heap.hold(helper, Optional.empty())));
         entryPoints.exceptions().forEach(search.calls.trusted()::declare);
         for (Class<?> type : entryPoints.interfaces()) {
             search.calls.callBack(calls, held, type, search.newFlow());

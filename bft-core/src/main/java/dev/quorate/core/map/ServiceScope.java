@@ -5,6 +5,9 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.Versions;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Connects a host with the maps of the service that it is calling. A host cannot reach a map behind a hand-written wrapper, so the map
@@ -21,10 +24,15 @@ public final class ServiceScope {
     }
 
     private final Wrappers wrappers;
+    private final Function<ClientId, Optional<String>> names;
+    private final Predicate<ClientId> backupRight;
     private final CallWrites writes = new CallWrites();
     private CallRules rules;
 
-    public ServiceScope(Wrappers wrappers) {
+    public ServiceScope(
+            Wrappers wrappers, Function<ClientId, Optional<String>> names, Predicate<ClientId> backupRight) {
+        this.names = names;
+        this.backupRight = backupRight;
         this.wrappers = wrappers;
     }
 
@@ -49,6 +57,16 @@ public final class ServiceScope {
     /** The rules of the host that is calling. Other code, such as a client's, gets the newest. */
     public static CallRules rules() {
         return rulesOr(CallRules.newest());
+    }
+
+    /** A client's name in the configuration in effect. */
+    public static Optional<String> nameOf(ClientId client) {
+        return isHosted() ? CURRENT.get().names.apply(client) : Optional.empty();
+    }
+
+    /** Whether the configuration in effect lets a client take backups. */
+    public static boolean mayBackUp(ClientId client) {
+        return isHosted() && CURRENT.get().backupRight.test(client);
     }
 
     /** False in a unit test. */

@@ -20,6 +20,7 @@ import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.objects.local.LocalHost;
 import dev.quorate.objects.local.ProgressLog;
+import dev.quorate.objects.table.Index;
 import dev.quorate.objects.table.Layout;
 import java.io.Closeable;
 import java.io.IOException;
@@ -190,6 +191,10 @@ public final class JournalReplay implements Closeable {
     private Bytes timerKey(JournalEntry timer) {
         if (timer.operation().isEmpty()) {
             return timer.unread();
+        }
+        Optional<Index<?, ?, ?>> index = service.objects().tables().indexes().named(timer.method());
+        if (index.isPresent()) {
+            return index.get().stateKey();
         }
         Layout<?, ?> field = service.objects()
                 .tables()

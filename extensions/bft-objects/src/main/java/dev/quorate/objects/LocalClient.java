@@ -118,7 +118,8 @@ public final class LocalClient implements BftClient {
     }
 
     /**
-     * Rehearses the migrations of an {@linkplain #open opened} backup up to this service version.
+     * Rehearses the migrations of an {@linkplain #open opened} backup up to this service version. If that adds or ends indexes, the time
+     * then advances by a millisecond for each of their steps.
      *
      * @throws IllegalStateException if one fails, with the service's exception as its cause. The state is then undefined
      */
@@ -126,6 +127,11 @@ public final class LocalClient implements BftClient {
         synchronized (host) {
             host.hasLeftJournal = true;
             host.migrateTo(serviceVersion);
+            Optional<ObjectService> objects = ServiceWrapper.find(host.service, ObjectService.class);
+            while (host.rules.limits().get(Limit.TIMERS_PER_BATCH) > 0
+                    && objects.filter(own -> own.timers().hasSteps()).isPresent()) {
+                advance(Duration.ofMillis(1));
+            }
         }
         wakeWatches();
     }

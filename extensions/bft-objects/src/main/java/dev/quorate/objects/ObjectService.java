@@ -12,13 +12,17 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.StateMap;
 import dev.quorate.core.StateView;
+import dev.quorate.core.map.ServiceScope;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.call.Call;
 import dev.quorate.objects.hosting.HostedObject;
 import dev.quorate.objects.hosting.HostedObjects;
 import dev.quorate.objects.hosting.ObjectTimers;
+import dev.quorate.objects.inspect.Contents;
 import dev.quorate.objects.journal.JournalRules;
+import dev.quorate.objects.table.Applicant;
+import dev.quorate.objects.table.Indexes;
 import dev.quorate.objects.table.Layout;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -51,7 +55,7 @@ import java.util.function.ToDoubleFunction;
  * }</pre>
  *
  * <p>The object's state consists of its fields, except {@code transient} ones. Keep growing data in a {@link StoredMap},
- * {@link StoredSet}, {@link StoredQueue} or {@link StoredValue}. One thread at a time calls the object, so it needs no locks. A
+ * {@link StoredSet}, {@link StoredQueue} or {@link StoredValue}, which helper classes may own, too. One thread at a time calls the object, so it needs no locks. A
  * call that throws changes nothing.
  *
  * <p>Parameters, results, exceptions and fields must have types that are encoded identically on every machine: numbers, strings,
@@ -262,7 +266,10 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     }
 
     private byte[] recorded(Operation operation) throws Exception {
-        return objects.recorder().execute(operation, serviceMap(), this::transactWithoutKey);
+        Optional<byte[]> states = Indexes.answer(operation, serviceMap());
+        return states.isPresent()
+                ? states.get()
+                : objects.recorder().execute(operation, serviceMap(), this::transactWithoutKey);
     }
 
     private byte[] transactWithoutKey(Operation operation) throws Exception {
@@ -290,7 +297,8 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     private ReadResult readFast(Operation operation) throws Exception {
         objects.follow(operation.serviceVersion());
-        Optional<byte[]> page = objects.recorder().answer(operation, serviceMap());
+        Optional<byte[]> page =
+                objects.recorder().answer(operation, serviceMap()).or(() -> Indexes.answer(operation, serviceMap()));
         return page.isPresent()
                 ? ReadResult.of(page.get())
                 : serviceMap().read(operation, () -> objects.read(operation, state()));
@@ -303,13 +311,14 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
 
     @Override
     public final Optional<TimerSource> timerSource() {
-        return objects.all().anyMatch(HostedObject::hasTimers) ? Optional.of(timers) : Optional.empty();
+        boolean hasSteps = objects.tables().indexes().stepKeys().findAny().isPresent();
+        return hasSteps || objects.all().anyMatch(HostedObject::hasTimers) ? Optional.of(timers) : Optional.empty();
     }
 
     @Override
     protected final boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
         objects.access().fieldsReadBy(range).ifPresent(serviceMap()::onRuleReadsFields);
-        return objects.access().mayWatch(client, range, state);
+        return objects.access().mayWatch(new Applicant(client, ServiceScope.nameOf(client)), range, state);
     }
 
     /** Each object knows when its own fields have changed. */
@@ -351,6 +360,11 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     @Override
     protected final boolean isMapInUse() {
         return objects.isMapInUse();
+    }
+
+    /** Returns what the commands need to know of the service. For internal use only. */
+    public final Contents contents() {
+        return new Contents(objects.all().<Class<?>>map(HostedObject::type).toList(), objects.tables());
     }
 
     /** From now on this service checks what a simulation has to find. */

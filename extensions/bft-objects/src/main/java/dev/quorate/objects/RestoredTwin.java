@@ -87,8 +87,9 @@ final class RestoredTwin {
         restored.restore(
                 new SnapshotReader(new ByteArrayInputStream(before.toByteArray()), operation.serviceVersion()));
         // In a scope of its own, or its writes would enter the live service's reply.
-        Outcome actual = Outcome.of(() -> new ServiceScope(new WrapperChain(restored))
-                .call(operation.rules(), () -> restored.transact(operation)));
+        Outcome actual =
+                Outcome.of(() -> new ServiceScope(new WrapperChain(restored), _ -> Optional.empty(), _ -> false)
+                        .call(operation.rules(), () -> restored.transact(operation)));
         Optional<Call> call = live.objects().call(operation.bytes());
         if (operation.isTimer()) {
             compare(

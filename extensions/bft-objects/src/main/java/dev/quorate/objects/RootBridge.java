@@ -2,6 +2,7 @@ package dev.quorate.objects;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.table.Bridge;
+import dev.quorate.objects.table.Index;
 import dev.quorate.objects.table.Table;
 
 /** The one {@link Bridge}, which {@link ObjectService} hands to its objects. */
@@ -9,6 +10,16 @@ final class RootBridge implements Bridge {
     @Override
     public void bind(Object collection, Table<?, ?> table) {
         ((StoredCollection<?, ?>) collection).bind(table);
+    }
+
+    @Override
+    public Index.Definition<?, ?, ?> definitionOf(StoredIndex<?, ?, ?> index) {
+        return index.definition();
+    }
+
+    @Override
+    public void bind(StoredIndex<?, ?, ?> field, Index<?, ?, ?> index) {
+        field.bind(index);
     }
 
     @Override

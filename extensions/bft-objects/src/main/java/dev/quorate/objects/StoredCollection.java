@@ -21,13 +21,21 @@ abstract class StoredCollection<K, V> {
         table.watchedBy(rule);
     }
 
+    final boolean isBound() {
+        return table != null;
+    }
+
     final Table<K, V> table() {
         if (table == null) {
-            throw new IllegalStateException("a " + getClass().getSimpleName()
-                    + " must be a final field of the replicated class itself, which may pass it to a helper."
-                    + " It works only during a call, not in the constructor. In a unit test, use LocalClient");
+            throw unbound(this);
         }
         return table;
+    }
+
+    static IllegalStateException unbound(Object collection) {
+        return new IllegalStateException("a " + collection.getClass().getSimpleName()
+                + " must be a final field of the replicated class, or of a helper that is not transient."
+                + " It works only during a call, not in the constructor. In a unit test, use LocalClient");
     }
 
     @Override

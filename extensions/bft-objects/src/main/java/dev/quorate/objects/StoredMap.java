@@ -3,7 +3,9 @@ package dev.quorate.objects;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted map that lives in the replica's store. It may be larger than the heap, a call costs only what it reads and changes, and
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
  * another. A call that passes a null key or value, or anything else that cannot be stored, is refused. Use the map only during a
  * call, on that call's thread.
  */
-public final class StoredMap<K, V> extends StoredCollection<K, V> {
+public final class StoredMap<K, V> extends StoredCollection<K, V> implements Selectable<K, K, V> {
     /** Creates a map that no client may watch. */
     public StoredMap() {
         this(WatchRule.nobody());
@@ -29,6 +31,30 @@ public final class StoredMap<K, V> extends StoredCollection<K, V> {
 
     public StoredMap(WatchRule<K> rule) {
         super(rule);
+    }
+
+    /**
+     * Declares an index, which must be kept in a final field.
+     *
+     * @param function gives a row's search key, or null to leave the row out. It must depend on the row alone
+     * @since 3.0
+     */
+    public <S> StoredIndex<S, K, V> indexBy(Function<? super V, ? extends @Nullable S> function) {
+        return new StoredIndex<>(this, function, false);
+    }
+
+    /**
+     * Declares an {@linkplain #indexBy index} that refuses a write which would give two rows the same search key.
+     *
+     * @since 3.0
+     */
+    public <S> StoredIndex<S, K, V> uniqueIndexBy(Function<? super V, ? extends @Nullable S> function) {
+        return new StoredIndex<>(this, function, true);
+    }
+
+    @Override
+    public Selection<K, V> select(Prefix<K> prefix, Span<K> span) {
+        return new Selection<>(table().scan(prefix.bytes(), span));
     }
 
     /** Returns the value of a key; empty if the key is absent. */

@@ -1,6 +1,5 @@
 package dev.quorate.objects.hosting;
 
-import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.Operation;
 import dev.quorate.core.OperationRefusedException;
@@ -11,6 +10,7 @@ import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.objects.Guarded;
 import dev.quorate.objects.call.Signature;
+import dev.quorate.objects.table.Applicant;
 import dev.quorate.objects.table.EntryCounts;
 import dev.quorate.objects.table.PageRead;
 import dev.quorate.objects.table.Table;
@@ -62,7 +62,9 @@ public final class AccessChecks {
             current.begin(operation, mode.isOrdered());
             tables.begin(state, false);
             try {
-                if (!guard.get().admits(operation.client(), signature.method().getName())) {
+                if (!Applicant.of(operation)
+                        .passes(client ->
+                                guard.get().admits(client, signature.method().getName()))) {
                     throw new OperationRefusedException(operation.client() + " may not call " + signature.name());
                 }
             } finally {
@@ -72,15 +74,16 @@ public final class AccessChecks {
         }
     }
 
-    public boolean mayWatch(ClientId client, KeyRange range, StateMap state) throws OperationRefusedException {
+    public boolean mayWatch(Applicant applicant, KeyRange range, StateMap state) throws OperationRefusedException {
         Table<?, ?> table = tables.holding(range.from(), range.to());
         reachedByRule(table).ifPresent(HostedObject::undoStrayChanges);
         objects.forEach(HostedObject::distrust);
         tables.begin(state, false);
         try {
-            if (!table.mayWatch(client, range.from(), range.to().orElseThrow())) {
+            if (!applicant.passes(
+                    client -> table.mayWatch(client, range.from(), range.to().orElseThrow()))) {
                 throw new OperationRefusedException(
-                        "The WatchRule of " + table + " does not let " + client + " watch these keys");
+                        "The WatchRule of " + table + " does not let " + applicant.client() + " watch these keys");
             }
             return true;
         } finally {
@@ -105,7 +108,7 @@ public final class AccessChecks {
     }
 
     byte[] answer(PageRead read, Operation operation, StateMap state) throws OperationRefusedException {
-        boolean isShown = showsEntries(operation.client(), read.range(), state);
+        boolean isShown = showsEntries(Applicant.of(operation), read.range(), state);
         if (!isShown && operation.needsReceipt()) {
             // A signed empty page would pass for the absence of the entries.
             throw new OperationRefusedException(PageRead.NOT_CERTIFIED);
@@ -114,7 +117,7 @@ public final class AccessChecks {
     }
 
     /** The rule of an empty collection is not asked, because another replica's code may lack that collection. */
-    private boolean showsEntries(ClientId client, KeyRange range, StateMap state) {
+    private boolean showsEntries(Applicant applicant, KeyRange range, StateMap state) {
         if (tables.find(range.from(), range.to())
                 .filter(table -> new EntryCounts(state.get(table.layout().countsKey())).size() > 0)
                 .isEmpty()) {
@@ -122,7 +125,7 @@ public final class AccessChecks {
         }
         objects.forEach(HostedObject::undoStrayChanges); // All replicas must decide from the same state.
         try {
-            return mayWatch(client, range, state);
+            return mayWatch(applicant, range, state);
         } catch (UncontainedError e) {
             throw e;
         } catch (OperationRefusedException | RuntimeException | AssertionError e) {

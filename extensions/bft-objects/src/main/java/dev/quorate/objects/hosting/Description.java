@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * method Accounts.deposit(String, long) long
  * field Accounts.vault long
  * stored Accounts.balances StoredMap&lt;String, Long&gt;
+ * index Accounts.byBalance StoredIndex&lt;Long&gt; of Accounts.balances
  * </pre>
  */
 public final class Description {
@@ -112,10 +113,13 @@ public final class Description {
                 .flatMap(object -> object.signatures().stream())
                 .filter(signature -> !signature.in(newest).equals(signature))
                 .map(signature -> "an exception of " + signature.name());
-        Stream.concat(additions, throwers).findFirst().ifPresent(marked -> {
-            throw new UnfitException(marked + ": this is marked for a service version above " + newest
-                    + ", so it could never take effect. Declare that version with serviceVersions");
-        });
+        Stream.concat(additions, throwers)
+                .findFirst()
+                .or(() -> tables.indexes().markedAbove(newest))
+                .ifPresent(marked -> {
+                    throw new UnfitException(marked + ": this is marked for a service version above " + newest
+                            + ", so it could never take effect. Declare that version with serviceVersions");
+                });
     }
 
     /** A line's name, and the place where it departs from the other version's line of that name. The whole line if that is no shorter. */
@@ -178,6 +182,8 @@ public final class Description {
             recorder.requireKept(Version.NEWEST);
         } else if (kind.equals("stored")) {
             tables.requireReadable(declaration, version);
+        } else if (kind.equals("index")) {
+            tables.indexes().requireDeclared(declaration);
         } else if (kind.equals("field") && parts.length == 3) {
             object(parts[0]).fields().requireReadable(parts[1], Shape.parse(parts[2]));
         } else {
@@ -231,6 +237,7 @@ public final class Description {
             }
         });
         tables.declarations(version).forEach(declaration -> lines.add("stored " + declaration));
+        tables.indexes().declarations(version).forEach(declaration -> lines.add("index " + declaration));
         lines.addAll(recorder.rules().declarations(version));
         return lines;
     }

@@ -27,6 +27,7 @@ import dev.quorate.objects.plain.StateFields;
 import dev.quorate.objects.table.OrderRules;
 import dev.quorate.objects.table.Tables;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
@@ -78,11 +79,20 @@ public final class HostedObject {
         OrderRules.requireOrderedResults(signatures);
         Object other = create();
         Object object = create();
-        this.fields = new StateFields(object, other, StoredFields::isStored, Agreed.class);
-        this.stored = new StoredFields(name(), since(), object.getClass(), tables);
+        List<Part> parts = Part.allOf(object);
+        List<Object> helpers = parts.stream().skip(1).map(Part::example).toList();
+        List<Field> helperFields =
+                parts.stream().flatMap(part -> part.helperFields().stream()).toList();
+        this.fields = new StateFields(
+                object,
+                other,
+                helpers,
+                field -> StoredFields.isStored(field) || helperFields.contains(field),
+                Agreed.class);
+        this.stored = new StoredFields(name(), since(), parts, tables);
         stored.bind(object);
         this.state = fields.initial(object);
-        ObjectCheck.require(type, object);
+        ObjectCheck.require(type, object, helpers);
     }
 
     private Object create() {
@@ -95,6 +105,10 @@ public final class HostedObject {
 
     String name() {
         return Names.of(type);
+    }
+
+    public Class<?> type() {
+        return type;
     }
 
     Class<?> implementation() {

@@ -30,6 +30,7 @@ import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.table.Bridge;
 import dev.quorate.objects.table.Declarations;
+import dev.quorate.objects.table.IndexSteps;
 import dev.quorate.objects.table.Layout;
 import dev.quorate.objects.table.PageRead;
 import dev.quorate.objects.table.Table;
@@ -184,8 +185,12 @@ public final class HostedObjects {
 
     /** The operation as its transaction has to see it. The replica still applies the cluster's limit to the result. */
     public Operation forTransaction(Operation operation) {
-        if (keptIfTooLarge.isEmpty()
-                || operation.isTimer()
+        if (operation.isTimer()) {
+            // The steps of an index have bounds of their own, and nobody could split one that exceeds the budget.
+            return tables.indexes().find(operation.bytes()).isPresent()
+                    ? ObjectTimers.withoutBudget(operation)
+                    : operation;
+        } else if (keptIfTooLarge.isEmpty()
                 || methodOf(operation.bytes()).filter(keptIfTooLarge::contains).isEmpty()) {
             return operation;
         }
@@ -232,6 +237,9 @@ public final class HostedObjects {
     }
 
     private byte[] answer(PageRead page, Operation operation, StateMap state) throws OperationRefusedException {
+        if (page.usesBackupRight()) {
+            return page.answerByBackupRight(operation, state).encode();
+        }
         map.requireWrappersAllow(operation.client(), page.range());
         return access.answer(page, operation, state);
     }
@@ -309,6 +317,14 @@ public final class HostedObjects {
 
     private byte[] fire(Operation timer, StateMap state) throws Exception {
         Bytes key = timer.bytes();
+        Optional<IndexSteps<?>> steps = tables.indexes().find(key).map(index -> new IndexSteps<>(index));
+        if (steps.isPresent()) {
+            return within(timer, state, CallMode.WRITE, () -> {
+                recorder.onStep(steps.get());
+                steps.get().takeNext();
+                return Call.NO_RESULT.toArray();
+            });
+        }
         HostedObject target = all().filter(object -> object.timers(key).isPresent())
                 .findFirst()
                 .orElseThrow();
@@ -378,6 +394,7 @@ public final class HostedObjects {
         current.beginMigration(version);
         tables.begin(state, true);
         try {
+            tables.indexes().migrate(version);
             for (HostedObject object : objects.values()) {
                 object.migrate(version, at);
             }
@@ -444,8 +461,12 @@ public final class HostedObjects {
             tables.requireNoneWrittenEarly(state, inForce);
             description().requireReadable(Tables.declarationsInUse(state), inForce);
             new JournalStore(state).lastVersion().ifPresent(recorder::requireKept);
+            tables.begin(state, false);
+            tables.indexes().requireSound(state, inForce);
         } catch (UnfitException e) {
             throw new IOException("this version cannot read what is stored: " + e.getMessage());
+        } finally {
+            tables.end();
         }
     }
 

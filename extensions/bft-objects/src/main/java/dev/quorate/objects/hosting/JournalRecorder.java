@@ -14,6 +14,7 @@ import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.call.Call;
 import dev.quorate.objects.call.Methods;
 import dev.quorate.objects.call.Signature;
+import dev.quorate.objects.codec.Codecs;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.CallInputs;
@@ -23,6 +24,8 @@ import dev.quorate.objects.journal.store.JournalRead;
 import dev.quorate.objects.journal.store.JournalStore;
 import dev.quorate.objects.journal.store.JournalStore.Subject;
 import dev.quorate.objects.journal.store.Releasing;
+import dev.quorate.objects.table.Applicant;
+import dev.quorate.objects.table.IndexSteps;
 import dev.quorate.objects.table.Layout;
 import dev.quorate.objects.table.PageRead;
 import dev.quorate.objects.table.Tables;
@@ -102,7 +105,7 @@ public final class JournalRecorder {
         Optional<JournalRules> inForce = rules.of(operation);
         if (inForce.isEmpty() || !readsJournal(operation)) {
             return Optional.empty();
-        } else if (!inForce.orElseThrow().isReadableBy(operation.client())) {
+        } else if (!Applicant.of(operation).passes(inForce.orElseThrow()::isReadableBy)) {
             throw new OperationRefusedException(
                     operation.client() + " may not read the journal: see JournalRules.readableBy");
         }
@@ -262,6 +265,17 @@ public final class JournalRecorder {
         if (subject != null) {
             subject = new Subject(
                     timers.name(), headOf(timers), Bytes.wrap(timers.keyType().encode(key)));
+        }
+    }
+
+    /** A step of an index is recorded as a timer whose key says how much was done before. */
+    void onStep(IndexSteps<?> steps) {
+        if (subject != null) {
+            String name = steps.index().toString();
+            subject = new Subject(
+                    name,
+                    ObjectFormat.head(name + "(Long)"),
+                    Bytes.wrap(Codecs.of(Long.class).encode(steps.done())));
         }
     }
 

@@ -21,8 +21,8 @@ public final class ObjectCheck {
     private ObjectCheck() {}
 
     /** Checks an object in its initial state. */
-    static void require(Class<?> type, Object object) {
-        require(object, type, () -> entryPoints(type, object));
+    static void require(Class<?> type, Object object, List<Object> helpers) {
+        require(object, type, () -> entryPoints(type, object, helpers));
     }
 
     /** Checks the type of a prediction, which every replica decodes. */
@@ -30,7 +30,7 @@ public final class ObjectCheck {
         require(type, type, () -> {
             ValueCode values = new ValueCode();
             values.add(type);
-            return new EntryPoints(List.of(), values.types(), values.code(), List.of());
+            return new EntryPoints(List.of(), values.types(), values.code(), List.of(), List.of());
         });
     }
 
@@ -42,7 +42,7 @@ public final class ObjectCheck {
                 });
     }
 
-    private static EntryPoints entryPoints(Class<?> type, Object object) {
+    private static EntryPoints entryPoints(Class<?> type, Object object, List<Object> helpers) {
         ValueCode values = new ValueCode();
         List<Class<?>> exceptions = new ArrayList<>();
         for (Signature signature : Signature.of(type)) {
@@ -53,8 +53,8 @@ public final class ObjectCheck {
             values.add(method.getGenericReturnType());
             exceptions.addAll(List.of(method.getExceptionTypes()));
         }
-        for (Class<?> each = object.getClass(); each != Object.class; each = each.getSuperclass()) {
-            for (Field field : each.getDeclaredFields()) {
+        for (Part part : Part.allOf(object)) {
+            for (Field field : part.fields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())) {
                     values.add(field.getGenericType(), field);
                 }
@@ -63,6 +63,6 @@ public final class ObjectCheck {
         List<Class<?>> interfaces = Stream.<Class<?>>of(type, Guarded.class, Migrating.class)
                 .filter(each -> each.isInstance(object))
                 .toList();
-        return new EntryPoints(interfaces, values.types(), values.code(), exceptions);
+        return new EntryPoints(interfaces, values.types(), values.code(), exceptions, helpers);
     }
 }

@@ -73,6 +73,24 @@ public final class ObjectTimers implements TimerSource, Schedule {
         return wasSet;
     }
 
+    /** A step is not due in the batch that sets it, so calls get their turn. */
+    @Override
+    public void setStep(Bytes key) {
+        Instant deadline = objects.agreed()
+                .operation()
+                .map(call -> call.time().plusMillis(1))
+                .orElse(Instant.EPOCH);
+        schedule.put(objects.tables().state(), new Timer(key, deadline, StoredTimers.MIGRATION));
+    }
+
+    /** Whether the timer of an index is set. */
+    public boolean hasSteps() {
+        return objects.tables()
+                .indexes()
+                .stepKeys()
+                .anyMatch(key -> schedule.deadline(service.state(), key).isPresent());
+    }
+
     public boolean isDue(Operation timer) {
         return schedule.deadline(service.state(), timer.bytes())
                 .filter(deadline -> !deadline.isAfter(timer.time()))
@@ -128,8 +146,11 @@ public final class ObjectTimers implements TimerSource, Schedule {
 
     /** A transaction, so that watches see it, and under rules without a budget, so that it cannot fail. */
     private void changeField(Operation timer, Consumer<Table<?, Instant>> change) throws Exception {
-        CallRules noBudget = new CallRules(timer.rules().level(), Limits.defaults());
-        service.serviceMap().transact(timer.withRules(noBudget), state -> objects.changeTimers(timer, state, change));
+        service.serviceMap().transact(withoutBudget(timer), state -> objects.changeTimers(timer, state, change));
+    }
+
+    static Operation withoutBudget(Operation timer) {
+        return timer.withRules(new CallRules(timer.rules().level(), Limits.defaults()));
     }
 
     @Override

@@ -76,7 +76,8 @@ public final class LocalHost {
 
     /** Runs code that calls the service, whose map needs to know the rules and the wrappers. */
     public <T, X extends Exception> T inScope(ScopedValue.CallableOp<T, X> code) throws X {
-        return new ServiceScope(new WrapperChain(service)).call(rules, code);
+        return new ServiceScope(new WrapperChain(service), client -> Optional.ofNullable(names.get(client)), _ -> false)
+                .call(rules, code);
     }
 
     public void requireOpen() {

@@ -31,7 +31,6 @@ import java.util.stream.Stream;
 public final class StateFields {
 
     private final Class<?> owner;
-    private final Predicate<Field> isStored;
 
     /** Of each field, its forms by their first service versions. */
     private final SortedMap<String, NavigableMap<Integer, StateField>> forms = new TreeMap<>();
@@ -45,24 +44,26 @@ public final class StateFields {
      *
      * @param example an object in its initial state
      * @param other another one from the same supplier
-     * @param isStored whether a field holds a stored collection
+     * @param helpers those of the example. They may have no state in plain fields
+     * @param isStored whether a field holds a stored collection, an index or a helper
      * @param agreed the type of the fields that hold the agreed values
      * @throws UnfitException if there is one that cannot be part of a replicated state; names all of them
      */
-    public StateFields(Object example, Object other, Predicate<Field> isStored, Class<?> agreed) {
-        this.isStored = isStored;
+    public StateFields(Object example, Object other, List<Object> helpers, Predicate<Field> isStored, Class<?> agreed) {
         this.owner = example.getClass();
         List<String> mistakes = new ArrayList<>();
-        for (Class<?> type = example.getClass(); type != Object.class; type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
-                try {
-                    if (isStored.test(field)) {
-                        requireNew(example, other);
+        for (Object part : Stream.concat(Stream.of(example), helpers.stream()).toList()) {
+            for (Class<?> type = part.getClass(); type != Object.class; type = type.getSuperclass()) {
+                for (Field field : type.getDeclaredFields()) {
+                    try {
+                        if (isStored.test(field)) {
+                            requireNew(example, other);
+                        }
+                        stateField(field, part, isStored.test(field) || field.getType() == agreed)
+                                .ifPresent(each -> add(each, part, example, other));
+                    } catch (UnfitException e) {
+                        mistakes.add(type.getSimpleName() + "." + field.getName() + ": " + e.getMessage());
                     }
-                    stateField(field, example, isStored.test(field) || field.getType() == agreed)
-                            .ifPresent(each -> add(each, example, other));
-                } catch (UnfitException e) {
-                    mistakes.add(type.getSimpleName() + "." + field.getName() + ": " + e.getMessage());
                 }
             }
         }
@@ -85,7 +86,12 @@ public final class StateFields {
         return in(version).stream().allMatch(field -> field.since() > version);
     }
 
-    private void add(StateField field, Object example, Object other) {
+    private void add(StateField field, Object part, Object example, Object other) {
+        if (part != example) {
+            throw new UnfitException(
+                    "a helper keeps its state in stored collections: use a StoredValue, or move the field to "
+                            + owner.getSimpleName());
+        }
         requireNew(example, other);
         if (field instanceof ContainerField) {
             requireOwn(field.field(), example);
@@ -150,11 +156,6 @@ public final class StateFields {
         try {
             return Codecs.of(field.getGenericType(), field, new Version(Version.NEWEST));
         } catch (UnfitException e) {
-            if (Stream.of(field.getType().getDeclaredFields()).anyMatch(isStored)) {
-                throw new UnfitException(field.getType().getSimpleName()
-                        + " has a stored collection, which must be a field of " + owner.getSimpleName()
-                        + ": declare it there, pass it to the helper's constructor, and make this field transient");
-            }
             throw new UnfitException(
                     e.getMessage() + "; or make it transient if it is a helper without state, a log or a metric");
         }

@@ -2,6 +2,7 @@ package dev.quorate.objects.table;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.Prefix;
+import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.StoredTimers;
 
 /** Gives the internal packages those members of stable types that are package-private, so that programs cannot call them. */
@@ -12,6 +13,10 @@ public interface Bridge {
      * @throws UnfitException if it belongs to another table
      */
     void bind(Object collection, Table<?, ?> table);
+
+    Index.Definition<?, ?, ?> definitionOf(StoredIndex<?, ?, ?> index);
+
+    void bind(StoredIndex<?, ?, ?> field, Index<?, ?, ?> index);
 
     <K> Table<K, ?> tableOf(StoredTimers<K> timers);
 

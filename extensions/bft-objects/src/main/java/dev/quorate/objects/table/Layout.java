@@ -6,6 +6,7 @@ import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.Span;
+import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
@@ -32,6 +33,8 @@ import java.util.Optional;
  * 4, …                        the timers in the order of their deadlines
  * 5, …                        the journal
  * 6                           in a simulation: that the service has been set up
+ * 7, index id                 its {@link IndexState}
+ * 8, index id, 0, search key, key    the length of the key (2)
  * </pre>
  *
  * <p>A collection's id is a digest of its name and key type, and a version's id is a digest of its declaration. So every value names
@@ -42,8 +45,14 @@ public final class Layout<K, V> {
     public static final Bytes OUTCOMES = Bytes.wrap(new byte[] {3});
     public static final Bytes TIMERS = Bytes.wrap(new byte[] {4});
     public static final Bytes SET_UP = Bytes.wrap(new byte[] {6});
+    static final Bytes INDEX_STATES = Bytes.wrap(new byte[] {7});
+    private static final byte INDEX_ENTRY = 8;
+
+    /** A value as it is stored, and as it will be read. */
+    record Encoded<V>(Bytes stored, V readBack) {}
 
     private final String name;
+    private final boolean isIndex;
     private final Shape shape;
     private final Codec<Object> keyType;
     private final KeyCodec keys;
@@ -56,14 +65,20 @@ public final class Layout<K, V> {
     /** @param name the stored names of the interface and the field, with a dot */
     public Layout(String name, Class<?> kind, Codec<Object> keyType, Codec<Object> values) {
         this.name = name;
+        this.isIndex = kind == StoredIndex.class;
         this.shape = Shape.generic(kind.getSimpleName(), List.of(Shape.of(keyType), Shape.of(values)));
         this.keyType = keyType;
         this.keys = KeyCodec.of(keyType);
         this.values = values;
         this.id = digest(name + " " + keyType.shape(), ObjectFormat.ID_BYTES);
-        this.prefix = join(join(new byte[] {ObjectFormat.ENTRY}, id), new byte[1]);
-        this.countsKey = Bytes.wrap(join(ENTRY_COUNTS.toArray(), id));
+        this.prefix = join(join(new byte[] {isIndex ? INDEX_ENTRY : ObjectFormat.ENTRY}, id), new byte[1]);
+        this.countsKey = Bytes.wrap(join((isIndex ? INDEX_STATES : ENTRY_COUNTS).toArray(), id));
         this.version = versionOf(declaration());
+    }
+
+    /** Its keys are the search keys, and it has no values. */
+    static <S> Layout<S, Void> ofIndex(String name, Codec<Object> keyType) {
+        return new Layout<>(name, StoredIndex.class, keyType, keyType);
     }
 
     private static byte[] digest(String text, int length) {
@@ -81,6 +96,7 @@ public final class Layout<K, V> {
         return name;
     }
 
+    /** For an index, the key of its state. */
     public Bytes countsKey() {
         return countsKey;
     }
@@ -164,12 +180,22 @@ public final class Layout<K, V> {
         return inMap(keys.encode(keyType.decode(encoded.toArray())));
     }
 
-    private Bytes inMap(byte[] bytes) {
+    Bytes inMap(byte[] bytes) {
         if (prefix.length + bytes.length > StateMap.MAX_KEY_BYTES) {
             throw new UnfitException("a key has " + bytes.length + " bytes, but at most "
                     + (StateMap.MAX_KEY_BYTES - prefix.length) + " are allowed");
         }
         return Bytes.wrap(join(prefix, bytes));
+    }
+
+    /** The inverse of {@link #inMap}. */
+    byte[] ownPart(Bytes key) {
+        return Arrays.copyOfRange(key.unsafeArray(), prefix.length, key.length());
+    }
+
+    /** The least key of the map after this one. */
+    static Bytes successor(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.unsafeArray(), key.length() + 1));
     }
 
     @SuppressWarnings("unchecked") // The codec was made for that type.
@@ -202,11 +228,15 @@ public final class Layout<K, V> {
     }
 
     private Bytes end() {
-        return Bytes.wrap(join(join(new byte[] {ObjectFormat.ENTRY}, id), new byte[] {1}));
+        return Bytes.wrap(join(join(new byte[] {prefix[0]}, id), new byte[] {1}));
     }
 
     private Bytes bound(K key, boolean isAfter) {
-        return Bytes.wrap(join(encodeKey(key).unsafeArray(), new byte[isAfter ? 1 : 0]));
+        Bytes at = encodeKey(key);
+        if (!isAfter) {
+            return at;
+        }
+        return isIndex ? KeyRange.withPrefix(at).to().orElseThrow() : successor(at);
     }
 
     /** Whether a range of the map lies within this collection. */
@@ -240,17 +270,18 @@ public final class Layout<K, V> {
     // --- values
 
     /** Throws an {@link UnfitException} unless the key and the value will be read back unchanged. */
-    Bytes encodeValue(Bytes key, V value) {
+    Encoded<V> encodeValue(Bytes key, V value) {
         if (value == null) {
             throw new UnfitException("a value is null: remove the key instead");
         }
         try {
             byte[] bytes = values.encode(value);
             Bytes stored = Bytes.wrap(join(version.toArray(), bytes));
-            if (Arrays.equals(values.encode(decodeValue(stored, values)), bytes)
+            V readBack = decodeValue(stored, values);
+            if (Arrays.equals(values.encode(readBack), bytes)
                     && encodeKey(decodeKey(key)).equals(key)) {
                 PageRead.requireFit(key, stored);
-                return stored;
+                return new Encoded<>(stored, readBack);
             }
         } catch (UnfitException e) {
             throw e;

@@ -12,6 +12,7 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
+import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.ProofQuery;
 import dev.quorate.core.ProvenEntries;
 import dev.quorate.core.StateMap;
@@ -48,10 +49,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param range what the {@link WatchRule} judges, on every page
  * @param cursor the last key of the page before, as it is in the map; empty for the first page
+ * @param usesBackupRight whether the client's right to take backups decides, and no rule. Such a read has an id of its own, and no receipt
  */
-public record PageRead(KeyRange range, Bytes cursor, int limit) {
+public record PageRead(KeyRange range, Bytes cursor, int limit, boolean usesBackupRight) {
     /** Stands where a {@link Call} has its id. */
     private static final long ID = 0x4547415054524f51L;
+
+    private static final long ID_BY_BACKUP_RIGHT = 0x4e41435354524f51L;
 
     /** The refusal of a receipt for an empty page that may stand for a forbidden one. It is a result, so it must not change. */
     public static final String NOT_CERTIFIED =
@@ -109,13 +113,17 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
         }
     }
 
+    public PageRead(KeyRange range, Bytes cursor, int limit) {
+        this(range, cursor, limit, false);
+    }
+
     private static Bytes bytes(CodedInputStream in) throws IOException {
         return Bytes.wrap(in.readByteArray());
     }
 
     public byte[] encode() {
         return Codec.bytesOf(out -> {
-            out.writeFixed64NoTag(ID);
+            out.writeFixed64NoTag(usesBackupRight ? ID_BY_BACKUP_RIGHT : ID);
             out.writeByteArrayNoTag(range.from().unsafeArray());
             out.writeByteArrayNoTag(range.to().orElseThrow().unsafeArray());
             out.writeByteArrayNoTag(cursor.unsafeArray());
@@ -124,27 +132,30 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
     }
 
     private Bytes firstKey() {
-        return cursor.isEmpty() ? range.from() : Bytes.wrap(Arrays.copyOf(cursor.unsafeArray(), cursor.length() + 1));
+        return cursor.isEmpty() ? range.from() : Layout.successor(cursor);
     }
 
     // --- at a replica
 
     /** Empty for any other operation. A malformed read is then refused like an unknown method. */
     public static Optional<PageRead> of(Operation operation) {
-        return operation.rules().limits().get(Limit.MAX_PAGE_ENTRIES) == 0
-                ? Optional.empty()
-                : decode(operation.bytes());
+        CallRules rules = operation.rules();
+        return decode(operation.bytes())
+                .filter(read -> read.usesBackupRight
+                        ? rules.has(Versions.Feature.SCANS_BY_BACKUP_RIGHT)
+                        : rules.limits().get(Limit.MAX_PAGE_ENTRIES) > 0);
     }
 
     private static Optional<PageRead> decode(Bytes operation) {
         byte[] given = operation.unsafeArray();
         CodedInputStream in = CodedInputStream.newInstance(given);
         try {
-            if (in.readFixed64() != ID) {
+            long id = in.readFixed64();
+            if (id != ID && id != ID_BY_BACKUP_RIGHT) {
                 return Optional.empty();
             }
-            return Optional.of(
-                            new PageRead(new KeyRange(bytes(in), Optional.of(bytes(in))), bytes(in), in.readUInt32()))
+            return Optional.of(new PageRead(
+                            new KeyRange(bytes(in), Optional.of(bytes(in))), bytes(in), in.readUInt32(), id != ID))
                     .filter(read -> Arrays.equals(read.encode(), given));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
@@ -153,7 +164,10 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
 
     /** A page has at least one entry. Beyond that, it stays well within the limits on a call and its result. */
     public Reply answer(StateMap state, Limits limits) {
-        int most = share(limits, Limit.MAX_CALL_READS, Math.min(limit, limits.get(Limit.MAX_PAGE_ENTRIES)));
+        int most = share(
+                limits,
+                Limit.MAX_CALL_READS,
+                usesBackupRight ? limit : Math.min(limit, limits.get(Limit.MAX_PAGE_ENTRIES)));
         long bytesLeft = share(limits, Limit.MAX_CALL_READ_BYTES, share(limits, Limit.MAX_RESULT_BYTES, MAX_BYTES));
         List<StateMap.Entry> page = new ArrayList<>();
         for (StateMap.Entry entry : state.range(firstKey(), range.to())) {
@@ -164,6 +178,17 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
             page.add(entry);
         }
         return new Reply(page, false);
+    }
+
+    /** The client could get the same entries from a backup, so neither rules nor wrappers are asked. */
+    public Reply answerByBackupRight(Operation operation, StateMap state) throws OperationRefusedException {
+        if (!ServiceScope.mayBackUp(operation.client())
+                || operation.needsReceipt()
+                || !Layout.isWithinACollection(range)) {
+            throw new OperationRefusedException(
+                    "This read needs the right to take backups and the keys of one collection, and has no receipt");
+        }
+        return answer(state, operation.rules().limits());
     }
 
     /** From level 9, refuses an entry that would not fit into a page by itself, and so could be neither read nor proved. */
@@ -184,7 +209,8 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
 
     public CompletableFuture<Reply> send(BftClient client) {
         return read(client)
-                .thenCompose(reply -> reply.entries().isEmpty() ? confirmEmpty(client) : completedFuture(reply));
+                .thenCompose(reply ->
+                        reply.entries().isEmpty() && !usesBackupRight ? confirmEmpty(client) : completedFuture(reply));
     }
 
     private CompletableFuture<Reply> read(BftClient client) {
@@ -233,8 +259,9 @@ public record PageRead(KeyRange range, Bytes cursor, int limit) {
     public static Optional<ProvenEntries> provenBy(ExecutedCall call) {
         try {
             return decode(call.operation())
-                    .filter(read ->
-                            call.outcome() == CallKey.Outcome.Kind.RETURNED && Layout.isWithinACollection(read.range))
+                    .filter(read -> !read.usesBackupRight
+                            && call.outcome() == CallKey.Outcome.Kind.RETURNED
+                            && Layout.isWithinACollection(read.range))
                     .map(read -> read.proven(call, Reply.decode(call.value().toArray())));
         } catch (UncheckedIOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty(); // No key is left after the cursor, or another kind of service has replied.

@@ -1,6 +1,7 @@
 package dev.quorate.objects.table;
 
 import dev.quorate.core.Operation;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.StoredTimers;
 import java.time.Instant;
 
@@ -10,6 +11,9 @@ public interface Schedule {
 
     /** Returns whether the timer was set. */
     <K> boolean cancel(Table<K, Instant> table, K key);
+
+    /** Sets the timer for the next of the {@link IndexSteps} of the index with this key. */
+    void setStep(Bytes key);
 
     /** Whether the handler of this timer, which is firing, has failed before. */
     boolean isRetry(Operation timer);

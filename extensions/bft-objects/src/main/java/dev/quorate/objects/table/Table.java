@@ -9,18 +9,17 @@ import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
-import java.util.Collections;
+import dev.quorate.objects.codec.Version;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * The entries of one stored collection at a replica. It keeps no state of its own between calls.
@@ -29,6 +28,11 @@ import java.util.stream.StreamSupport;
  * none of the call's budget.
  */
 public final class Table<K, V> {
+    /** The types of a collection's keys and values in Java. */
+    public record Types(Type key, Type value) {}
+
+    private final Types types;
+
     /** By their first service versions. */
     private final NavigableMap<Integer, Layout<K, V>> layouts;
     /** Looks keys up, so that one with a later constant is merely absent. */
@@ -45,10 +49,17 @@ public final class Table<K, V> {
     private volatile Layout<K, V> layout;
 
     private volatile boolean exists = true;
+
+    private final List<Index<?, K, V>> declaredIndexes = new ArrayList<>();
+
+    /** Those of the service version in effect. */
+    private List<Index<?, K, V>> indexes = List.of();
+
     private WatchRule<K> rule = WatchRule.nobody();
     private boolean hasConstantRule = true;
 
-    Table(NavigableMap<Integer, Layout<K, V>> layouts, int since, Tables tables) {
+    Table(Types types, NavigableMap<Integer, Layout<K, V>> layouts, int since, Tables tables) {
+        this.types = types;
         this.since = since;
         this.layouts = layouts;
         this.newest = layouts.lastEntry().getValue();
@@ -77,6 +88,26 @@ public final class Table<K, V> {
         exists = existsIn(version);
         layout = layoutIn(version);
         decoders.clear();
+        indexes = declaredIndexes.stream()
+                .filter(index -> index.existsIn(version))
+                .toList();
+    }
+
+    int since() {
+        return since;
+    }
+
+    void add(Index<?, K, V> index) {
+        declaredIndexes.add(index);
+        enter(Version.NEWEST);
+    }
+
+    boolean isIndexedBy(Index<?, K, V> index) {
+        return !isAbsent() && indexes.contains(index);
+    }
+
+    public Types types() {
+        return types;
     }
 
     public Tables tables() {
@@ -135,18 +166,19 @@ public final class Table<K, V> {
     }
 
     private Stream<StateMap.Entry> range(Bytes prefix, Span<K> span, boolean descends) {
-        if (isAbsent()) {
-            return Stream.empty();
-        }
-        StateMap state = tables.state();
-        Bytes start = named(() -> newest.start(prefix, span));
-        Bytes end = named(() -> newest.end(prefix, span));
-        Iterator<StateMap.Entry> scan = Collections.emptyIterator();
-        if (start.compareTo(end) < 0) {
-            scan = (descends ? state.descending(start, Optional.of(end)) : state.range(start, Optional.of(end)))
-                    .iterator();
-        }
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(scan, Spliterator.ORDERED), false);
+        Scan<K, V> scan = scan(prefix, span);
+        return (descends ? scan.descending() : scan).entries();
+    }
+
+    public Scan<K, V> scan(Bytes prefix, Span<K> span) {
+        boolean isAbsent = isAbsent();
+        return new Scan<>(
+                this,
+                newest,
+                isAbsent ? Bytes.EMPTY : named(() -> newest.start(prefix, span)),
+                isAbsent ? Bytes.EMPTY : named(() -> newest.end(prefix, span)),
+                false,
+                entry -> Optional.of(new Scan.Row<>(entry.key(), decode(entry.value()))));
     }
 
     /** Reads the entry with this key of the map. */
@@ -154,7 +186,7 @@ public final class Table<K, V> {
         return tables.state().get(at).map(this::decode);
     }
 
-    private V decode(Bytes stored) {
+    V decode(Bytes stored) {
         Bytes version = Layout.versionOf(stored);
         if (version.equals(layout.version())) {
             return layout.decodeValue(stored);
@@ -187,9 +219,9 @@ public final class Table<K, V> {
         }
         StateMap state = named(tables::writableState);
         Bytes at = named(() -> layout.encodeKey(key));
-        Bytes stored = named(() -> layout.encodeValue(at, value));
+        Layout.Encoded<V> encoded = named(() -> layout.encodeValue(at, value));
         first.accept(at);
-        store(state, at, stored);
+        store(state, at, encoded);
     }
 
     /** Writes the entry with this key of the map. */
@@ -197,14 +229,30 @@ public final class Table<K, V> {
         store(tables.writableState(), at, layout.encodeValue(at, value));
     }
 
-    private void store(StateMap state, Bytes at, Bytes stored) {
+    private void store(StateMap state, Bytes at, Layout.Encoded<V> value) {
         EntryCounts counts = tables.counts(this);
         if (!counts.versions().contains(layout.version())) {
             tables.declare(layout);
         }
-        Optional<Bytes> before = state.get(at).map(Layout::versionOf);
-        state.put(at, stored);
-        counts.count(before, Optional.of(layout.version()));
+        Optional<Bytes> before = state.get(at);
+        withIndexes(at, before, Optional.of(value.readBack()), () -> {
+            state.put(at, value.stored());
+            counts.count(before.map(Layout::versionOf), Optional.of(layout.version()));
+        });
+    }
+
+    /** Writes nothing if an index refuses the change, so the service may catch that and go on. */
+    private void withIndexes(Bytes at, Optional<Bytes> before, Optional<V> after, Runnable write) {
+        if (indexes.isEmpty()) {
+            write.run();
+            return;
+        }
+        // An old row that cannot be read must not keep anybody from mending it during a backfill.
+        boolean isNeeded = indexes.stream().anyMatch(index -> index.state().covers(at));
+        Optional<V> old = isNeeded ? before.map(this::decode) : Optional.empty();
+        List<Runnable> writes = new ArrayList<>(List.of(write));
+        indexes.forEach(index -> writes.add(index.prepare(at, old, after)));
+        tables.writeWhole(() -> writes.forEach(Runnable::run));
     }
 
     public boolean putIfAbsent(K key, V value) {
@@ -226,20 +274,26 @@ public final class Table<K, V> {
     /** Removes the entry with this key of the map. */
     public boolean removeAt(Bytes at) {
         StateMap state = tables.writableState();
-        Optional<Bytes> before = state.get(at).map(Layout::versionOf);
+        Optional<Bytes> before = state.get(at);
         if (before.isPresent()) {
-            state.delete(at);
-            tables.counts(this).count(before, Optional.empty());
+            withIndexes(at, before, Optional.empty(), () -> {
+                state.delete(at);
+                tables.counts(this).count(before.map(Layout::versionOf), Optional.empty());
+            });
         }
         return before.isPresent();
     }
 
-    /** Puts the field's name before the reason of a refusal. */
     private <T> T named(Supplier<T> step) {
+        return named(this, step);
+    }
+
+    /** Puts the field's name before the reason of a refusal. */
+    static <T> T named(Object field, Supplier<T> step) {
         try {
             return step.get();
         } catch (UnfitException e) {
-            throw new UnfitException(this + ": " + e.getMessage());
+            throw new UnfitException(field + ": " + e.getMessage());
         }
     }
 

@@ -18,6 +18,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +35,7 @@ public final class Tables {
     /** Those that the present call has read, by their versions. */
     private final SortedMap<Bytes, String> declarationsRead = new TreeMap<>();
 
+    private final Indexes indexes = new Indexes();
     private final Bridge bridge;
 
     /** Null between calls. */
@@ -54,6 +56,14 @@ public final class Tables {
         this.bridge = bridge;
     }
 
+    public Indexes indexes() {
+        return indexes;
+    }
+
+    public Collection<Table<?, ?>> all() {
+        return all.values();
+    }
+
     public Bridge bridge() {
         return bridge;
     }
@@ -61,11 +71,13 @@ public final class Tables {
     /**
      * Makes the table of a field. Throws an {@link UnfitException} if its types cannot be stored.
      *
-     * @param objectSince the first service version that has the object
+     * @param ownerSince the first service version that has the field's object or helper
      */
-    public Table<?, ?> add(String object, int objectSince, Field field) {
-        int since = Math.max(objectSince, Version.since(field));
-        Table<?, ?> table = new Table<>(Version.forms(0, version -> layout(object, field, version)), since, this);
+    public Table<?, ?> add(String object, int ownerSince, Field field) {
+        int since = Math.max(ownerSince, Version.since(field));
+        Table.Types types = typesOf(field);
+        Table<?, ?> table =
+                new Table<>(types, Version.forms(0, version -> layout(object, field, types, version)), since, this);
         if (!table.layoutIn(0).keyType().shape().equals(table.layout().keyType().shape())) {
             throw new UnfitException(
                     "its keys cannot gain a component: add a field with another record as its key, and move the entries");
@@ -76,19 +88,21 @@ public final class Tables {
         return table;
     }
 
-    private static Layout<Object, Object> layout(String object, Field field, Version version) {
+    private static Table.Types typesOf(Field field) {
         Class<?> kind = field.getType();
         Type[] types = Codecs.typeArguments(field);
-        Codec<Object> keys =
-                Codecs.of(kind == StoredQueue.class || kind == StoredValue.class ? Long.class : types[0], version);
         Type implied = kind == StoredSet.class ? Boolean.class : Instant.class;
-        Codec<Object> values = Codecs.ofImmutable(
-                kind == StoredSet.class || kind == StoredTimers.class ? implied : types[types.length - 1],
-                field,
-                version);
+        return new Table.Types(
+                kind == StoredQueue.class || kind == StoredValue.class ? Long.class : types[0],
+                kind == StoredSet.class || kind == StoredTimers.class ? implied : types[types.length - 1]);
+    }
+
+    private static Layout<Object, Object> layout(String object, Field field, Table.Types types, Version version) {
+        Codec<Object> keys = Codecs.of(types.key(), version);
+        Codec<Object> values = Codecs.ofImmutable(types.value(), field, version);
         String name = object + "." + Names.of(field);
         try {
-            return new Layout<>(name, kind, keys, values);
+            return new Layout<>(name, field.getType(), keys, values);
         } catch (UnfitException unfitKey) {
             throw new UnfitException(unfitKey.getMessage() + ". The integers are byte, short, int and long");
         }
@@ -111,7 +125,7 @@ public final class Tables {
     }
 
     public Optional<String> nameOf(Bytes key) {
-        return find(key).map(Table::toString);
+        return find(key).map(Table::toString).or(() -> indexes.find(key).map(Index::toString));
     }
 
     /** A key of the map for a log. On any thread. */
@@ -121,7 +135,8 @@ public final class Tables {
                 .or(() -> all.values().stream()
                         .filter(table -> table.layout().countsKey().equals(key))
                         .map(table -> table + ".size()")
-                        .findFirst());
+                        .findFirst())
+                .or(() -> indexes.find(key).map(Index::toString));
     }
 
     /** The table for a range that a client names, which is refused if no table contains it. */
@@ -180,6 +195,7 @@ public final class Tables {
         interruption = null;
         dropped = null;
         entryCounts.clear();
+        indexes.onCallEnded();
         declarationsRead.clear();
     }
 
