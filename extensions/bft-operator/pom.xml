@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- For clusters that sign by native code: whoever asks them has to do so, too. -->
     <dependency>

@@ -4,12 +4,14 @@ open module dev.quorate.operator {
     requires static dev.quorate.crypto.corretto;
     requires dev.quorate.monitor;
     requires dev.quorate.objects;
-    requires tools.jackson.core;
+    requires tools.jackson.databind;
     requires transitive info.picocli;
     requires org.bouncycastle.provider;
 
     exports dev.quorate.operator;
     exports dev.quorate.operator.cli to
+            dev.quorate.gateway;
+    exports dev.quorate.operator.json to
             dev.quorate.gateway;
     exports dev.quorate.operator.inspect to
             dev.quorate.gateway;

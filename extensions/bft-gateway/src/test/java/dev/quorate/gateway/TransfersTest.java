@@ -2,7 +2,7 @@ package dev.quorate.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.ports.Ports;
 import dev.quorate.testing.Patience;

@@ -1,7 +1,7 @@
 package dev.quorate.gateway.api;
 
 import dev.quorate.core.InvocationException;
-import dev.quorate.gateway.json.Mappings;
+import dev.quorate.operator.json.Mappings;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.call.RemoteMethod;
 import dev.quorate.operator.inspect.ProblemKind;

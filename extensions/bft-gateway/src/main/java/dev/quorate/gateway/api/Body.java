@@ -2,7 +2,7 @@ package dev.quorate.gateway.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

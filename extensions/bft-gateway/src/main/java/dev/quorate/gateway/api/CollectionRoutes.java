@@ -2,10 +2,10 @@ package dev.quorate.gateway.api;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.gateway.json.Json;
-import dev.quorate.gateway.json.Mapping;
-import dev.quorate.gateway.json.Mappings;
-import dev.quorate.gateway.json.Mistake;
+import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.Mapping;
+import dev.quorate.operator.json.Mappings;
+import dev.quorate.operator.json.Mistake;
 import dev.quorate.objects.Watch;
 import dev.quorate.objects.codec.Codecs;
 import java.lang.reflect.Type;

@@ -1,7 +1,7 @@
 package dev.quorate.gateway.api;
 
 import dev.quorate.crypto.Digest;
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,7 +2,7 @@ package dev.quorate.gateway.api;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.util.Map;
 import java.util.TreeMap;

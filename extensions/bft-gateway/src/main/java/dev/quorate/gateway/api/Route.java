@@ -1,7 +1,7 @@
 package dev.quorate.gateway.api;
 
-import dev.quorate.gateway.json.Json;
-import dev.quorate.gateway.json.Mistake;
+import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.Mistake;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.quorate.gateway.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.gateway.json.Json;
-import dev.quorate.gateway.json.Mappings;
+import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.Mappings;
 import dev.quorate.operator.inspect.ProblemKind;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.Versions;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;

@@ -10,7 +10,7 @@ import dev.quorate.core.proof.ProofText;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.EntryProof;

@@ -9,7 +9,7 @@ import dev.quorate.gateway.api.Body;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Route;
 import dev.quorate.gateway.api.Routes;
-import dev.quorate.gateway.json.Json;
+import dev.quorate.operator.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;

@@ -1,6 +1,6 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
-import static dev.quorate.gateway.json.Mapping.require;
+import static dev.quorate.operator.json.Mapping.require;
 
 import dev.quorate.objects.codec.ArgumentLimits;
 import dev.quorate.objects.codec.Untyped;

@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 import dev.quorate.objects.codec.Names;
 import dev.quorate.objects.codec.RecordMaker;

@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 import java.util.Optional;
 import java.util.function.Function;

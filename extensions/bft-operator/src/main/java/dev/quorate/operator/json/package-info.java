@@ -1,2 +1,2 @@
 /** The JSON of Java's types, and its schemas. */
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;

@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 import java.util.HexFormat;
 import tools.jackson.core.SerializableString;

@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 /** What is wrong with a caller's request. Callers can cause any number of these, so it has no stack trace. */
 public final class Mistake extends IllegalArgumentException {

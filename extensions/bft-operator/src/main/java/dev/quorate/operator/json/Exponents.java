@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 import java.math.BigDecimal;
 import tools.jackson.databind.JsonNode;

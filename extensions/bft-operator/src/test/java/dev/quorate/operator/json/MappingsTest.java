@@ -1,4 +1,4 @@
-package dev.quorate.gateway.json;
+package dev.quorate.operator.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
