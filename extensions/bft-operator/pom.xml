@@ -15,6 +15,10 @@
   <name>${project.artifactId}</name>
   <description>Commands that set up, watch and change clusters, for any program</description>
 
+  <properties>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -13,6 +13,7 @@ open module dev.quorate.crypto {
             dev.quorate.core,
             dev.quorate.gateway,
             dev.quorate.junit,
+            dev.quorate.objects,
             dev.quorate.operator,
             dev.quorate.simulator,
             dev.quorate.state.rocksdb,

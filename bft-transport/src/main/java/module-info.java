@@ -6,6 +6,7 @@ open module dev.quorate.transport {
     requires io.netty.common;
     requires io.netty.handler;
     requires io.netty.transport;
+    requires jdk.jfr;
     requires jdk.management;
     requires org.bouncycastle.provider;
     requires org.slf4j;

@@ -24,6 +24,8 @@ open module dev.quorate.objects {
             dev.quorate.operator;
     exports dev.quorate.objects.journal.store to
             dev.quorate.operator;
+    exports dev.quorate.objects.load to
+            dev.quorate.operator;
     exports dev.quorate.objects.table to
             dev.quorate.operator;
 

@@ -21,6 +21,7 @@ import dev.quorate.transport.metrics.ViewMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /** Runs replicas and clients on Netty: TLS channels, and the threads around the state machines. Thread-safe. */
 public final class NettyRuntime implements RuntimeProvider {
@@ -84,6 +85,17 @@ public final class NettyRuntime implements RuntimeProvider {
     public static ServiceMetrics service(Replica replica) {
         ServiceRunner runner = own(replica).runner();
         return new ServiceMetrics(runner.quotaRatios(), runner.quotaForecasts(), runner.failedTimers());
+    }
+
+    /**
+     * From now on, gives a listener the method and the nanoseconds of each call, timer and fast read that a replica's service runs. The
+     * listener runs on the service's thread, and must neither block nor throw.
+     *
+     * @throws IllegalArgumentException if another runtime started it
+     * @since 3.0
+     */
+    public static void timeCalls(Replica replica, ObjLongConsumer<String> listener) {
+        own(replica).timeCalls(listener);
     }
 
     private static NettyReplica own(Replica replica) {

@@ -4,8 +4,10 @@ import dev.quorate.objects.Entries;
 import dev.quorate.objects.ReadOnly;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
 
 /** What clients can ask the cluster for. */
+@NullMarked
 public interface Seats {
     /** Lets clients watch and prove who has which seat. */
     Entries<String, String> NAMES = Entries.ofMap(Seats.class, "names", String.class, String.class);

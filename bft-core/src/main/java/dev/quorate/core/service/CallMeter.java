@@ -26,9 +26,11 @@ final class CallMeter {
         this.clock = clock;
     }
 
-    void begin(Operation next) {
+    /** Returns the time. */
+    long begin(Operation next) {
         pause();
         running = next;
+        return since;
     }
 
     /** The running operation has returned. */

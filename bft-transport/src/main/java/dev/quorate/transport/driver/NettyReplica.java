@@ -50,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +105,7 @@ public final class NettyReplica implements ControlledReplica {
     private final Ticker ticker;
     private final ResultFlow results = new ResultFlow();
     private final ReplicaDriver driver;
+    private final CallTimes callTimes = new CallTimes();
 
     private final ReplicaLoop loop;
     private final Thread thread;
@@ -136,6 +138,7 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors(), this::onThreadFailed);
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
+        lifecycle.current().core().service().timeCallsWith(callTimes);
         loop = new ReplicaLoop(driver, new Waiter());
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         // The replica keeps the process alive, so a program only has to start it.
@@ -538,6 +541,11 @@ public final class NettyReplica implements ControlledReplica {
     @Override
     public CompletionStage<Throwable> failure() {
         return failure.minimalCompletionStage();
+    }
+
+    /** See {@link dev.quorate.transport.NettyRuntime#timeCalls}. */
+    public void timeCalls(ObjLongConsumer<String> listener) {
+        callTimes.add(listener);
     }
 
     @Override

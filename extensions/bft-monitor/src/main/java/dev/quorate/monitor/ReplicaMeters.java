@@ -1,6 +1,7 @@
 package dev.quorate.monitor;
 
 import dev.quorate.core.ClientId;
+import dev.quorate.core.NamedCall;
 import dev.quorate.core.Replica;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.ReplicaListener;
@@ -8,12 +9,14 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
 import dev.quorate.core.storage.OpenedStore;
 import dev.quorate.core.storage.StoreProvider;
+import dev.quorate.transport.NettyRuntime;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,7 +34,11 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
     /** The maximum number of requests being timed at once. */
     private static final int MAX_REQUESTS = 10_000;
 
+    /** A byte-level service may take its methods' names from clients. Further ones count as unnamed. */
+    private static final int MAX_METHODS = 500;
+
     private final MeterRegistry registry;
+    private final Map<String, Timer> calls = new ConcurrentHashMap<>();
     private final Timer ordering;
     private final Timer execution;
     private final Timer transfer;
@@ -89,6 +96,21 @@ public final class ReplicaMeters implements ReplicaListener.NonBlocking {
     /** Registers the replica's counters and status gauges. Call this only once. Reading the meters never waits for the replica. */
     public void watch(Replica replica) {
         new StatusMeters(registry, replica).register();
+        calls.put("", callTimer("")); // So that every replica exports the metric.
+        NettyRuntime.timeCalls(replica, this::onCallEnded);
+    }
+
+    private void onCallEnded(String method, long nanos) {
+        boolean isNamed = calls.containsKey(method)
+                || (calls.size() < MAX_METHODS && method.length() <= NamedCall.LONGEST_METHOD);
+        calls.computeIfAbsent(isNamed ? method : "", this::callTimer).record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private Timer callTimer(String method) {
+        return Timer.builder("quorate.call")
+                .description("Time that the service spends in a call, a timer or a fast read")
+                .tag("method", method)
+                .register(registry);
     }
 
     // --- listener events

@@ -20,8 +20,13 @@ import dev.quorate.operator.change.ProtocolCommand;
 import dev.quorate.operator.change.SignCommand;
 import dev.quorate.operator.change.UpgradeCommand;
 import dev.quorate.operator.cli.CommandGroups;
+import dev.quorate.operator.cli.KnownService;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Startup;
+import dev.quorate.operator.data.CallCommand;
+import dev.quorate.operator.data.GetCommand;
+import dev.quorate.operator.data.LoadCommand;
+import dev.quorate.operator.data.ScanCommand;
 import dev.quorate.operator.found.CardCommand;
 import dev.quorate.operator.found.FingerprintCommand;
 import dev.quorate.operator.found.FoundCommand;
@@ -92,6 +97,10 @@ import picocli.CommandLine.IFactory;
             CheckJournalCommand.class
         })
 public final class OperatorCommand extends RootCommand {
+    /** The commands that exist only if the program has a service. */
+    private static final List<Class<?>> OF_SERVICES =
+            List.of(GetCommand.class, ScanCommand.class, CallCommand.class, LoadCommand.class);
+
     /** Runs one command, and exits the process with its exit code. */
     public static void main(String[] args) {
         HostNames.cacheBriefly();
@@ -102,7 +111,7 @@ public final class OperatorCommand extends RootCommand {
      * Runs one command for the given service, and returns the exit code. The caller need not use picocli.
      *
      * @param name the program's name, for help and error messages
-     * @param service creates the service in its initial state, for {@code replica}, {@code restore} and {@code recover}
+     * @param service creates the service in its initial state, for commands such as {@code replica}, {@code restore} and {@code call}
      */
     public static int execute(String name, Supplier<? extends ReplicatedService> service, String... args) {
         return execute(name, service, List.of(), args);
@@ -116,7 +125,10 @@ public final class OperatorCommand extends RootCommand {
     public static int execute(
             String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
         IFactory factory = knowing(service);
-        return offer(commandLine(factory, more, args), ReplicaCommand.class, factory)
+        CommandLine program = withOperators(factory, more, args);
+        new KnownService(service).attachTo(program);
+        Startup.needed(OF_SERVICES, args).forEach(command -> offer(program, command, factory));
+        return configured(offer(program, ReplicaCommand.class, factory))
                 .setCommandName(name)
                 .execute(args);
     }
@@ -142,16 +154,20 @@ public final class OperatorCommand extends RootCommand {
     }
 
     static CommandLine commandLine(String... args) {
-        return commandLine(CommandLine.defaultFactory(), List.of(), args);
+        return configured(withOperators(CommandLine.defaultFactory(), List.of(), args));
     }
 
-    private static CommandLine commandLine(IFactory factory, List<?> more, String... args) {
+    private static CommandLine withOperators(IFactory factory, List<?> more, String... args) {
         Startup.preloadTls(args);
         CommandLine program = new CommandLine(new RootCommand(), factory);
         Startup.needed(commands(), args).forEach(program::addSubcommand);
         for (Object command : more) {
             program.addSubcommand(command instanceof CommandLine made ? made : new CommandLine(command, factory));
         }
+        return program;
+    }
+
+    private static CommandLine configured(CommandLine program) {
         CommandGroups.in(program, CommandGroups.OF_OPERATORS);
         // The name of a directory may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
@@ -169,13 +185,15 @@ public final class OperatorCommand extends RootCommand {
     /**
      * Adds the operator commands for the given service. Returns the program.
      *
-     * @param service creates the service in its initial state, for {@code replica}, {@code restore} and {@code recover}
+     * @param service creates the service in its initial state, for commands such as {@code replica}, {@code restore} and {@code call}
      */
     public static CommandLine addTo(CommandLine program, Supplier<? extends ReplicatedService> service) {
         if (!program.getSubcommands().containsKey("recover")) {
             program.addSubcommand(new RecoverCommand(service));
         }
         IFactory factory = knowing(service);
+        new KnownService(service).attachTo(program);
+        OF_SERVICES.forEach(command -> offer(program, command, factory));
         return offer(
                 addAll(program.addSubcommand(new RestoreCommand(service)), factory), ReplicaCommand.class, factory);
     }

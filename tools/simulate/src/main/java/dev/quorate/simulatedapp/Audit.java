@@ -86,6 +86,7 @@ final class Audit {
         if (!bookings.isEmpty()) {
             long any = process.random.pick(List.copyOf(bookings.keySet()));
             process.attempt(Executors.callable(() -> checkSlip(process, any), true));
+            process.attempt(() -> checkIndexes(process));
         }
     }
 
@@ -113,6 +114,7 @@ final class Audit {
                 .<Fibers.Body>mapToObj(order ->
                         () -> process.insist(Executors.callable(() -> again.checkSlip(process, order), true)))
                 .toList());
+        process.insist(() -> checkIndexes(process));
         // Only the outage delays a timer for so long.
         if (again.reminders.values().stream()
                 .anyMatch(timer ->
@@ -137,7 +139,27 @@ final class Audit {
         for (long order : old) {
             process.attempt(Executors.callable(() -> checkSlip(process, order), true));
         }
-        return true;
+        boolean isFilled = process.attempt(() -> checkIndexes(process)).orElse(false);
+        if (isFilled && old.size() > 1) {
+            process.world.situations().reached(Situation.INDEX_FILLED);
+        }
+        return isFilled;
+    }
+
+    /** Checks {@code true-indexes}, and returns whether the second release's index was among them. */
+    private static boolean checkIndexes(AppProcess process) {
+        Map<String, Boolean> verdicts =
+                ObjectClient.of(Ledger.class, process.client).compareIndexes();
+        process.world.judged(Invariant.TRUE_INDEXES);
+        if (verdicts.containsValue(false) || verdicts.isEmpty()) {
+            process.violated(
+                    Invariant.TRUE_INDEXES, "finds that indexes equal their functions as follows: " + verdicts);
+        }
+        return verdicts.containsKey("Ledger.byState");
+    }
+
+    private static boolean isReminder(JournalEntry entry) {
+        return entry.isTimer() && entry.method().equals("Ledger.reminders");
     }
 
     private boolean isUpgraded() {
@@ -211,7 +233,7 @@ final class Audit {
             for (JournalEntry entry : page.entries()) {
                 add(entry)
                         .ifPresent(fault -> process.violated(Invariant.TRUE_JOURNAL, "finds " + fault + ": " + entry));
-                if (entry.isTimer()
+                if (isReminder(entry)
                         && bookings.getOrDefault(order(entry), entry).serviceVersion() < entry.serviceVersion()) {
                     process.world.situations().reached(Situation.TIMER_OUTLASTS_VERSION);
                 }
@@ -257,14 +279,14 @@ final class Audit {
         boolean beginsBatch = copy.isEmpty()
                 || entry.position().isAfter(copy.lastEntry().getValue().position());
         copy.put(next++, entry);
-        if (entry.isTimer()) {
+        if (isReminder(entry)) {
             reminders.put(order(entry), entry);
             Instant deadline = waiting.remove(order(entry));
             return faultUnless(
                     deadline == null ? order(entry) <= lastUncertainOrder : !deadline.isAfter(entry.time()),
                     "a timer that is early, or does not wait");
         }
-        if (beginsBatch && waiting.values().stream().anyMatch(entry.time()::isAfter)) {
+        if (beginsBatch && !entry.isTimer() && waiting.values().stream().anyMatch(entry.time()::isAfter)) {
             return Optional.of("a batch that ignores a due timer");
         }
         if (!entry.method().equals("Ledger.book")) {

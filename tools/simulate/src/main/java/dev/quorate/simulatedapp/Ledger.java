@@ -3,11 +3,18 @@ package dev.quorate.simulatedapp;
 import dev.quorate.objects.Agreed;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.ReadOnly;
+import dev.quorate.objects.Span;
+import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.StoredMap;
 import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.WatchRule;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** A replicated object that shows how often a call has run. */
 public interface Ledger {
@@ -18,6 +25,10 @@ public interface Ledger {
 
     @ReadOnly
     int bookings(long order);
+
+    /** Says of each index that answers queries whether it equals its function, applied to its map. */
+    @ReadOnly
+    SortedMap<String, Boolean> compareIndexes();
 
     /** Only moves the state on. */
     CompletableFuture<Long> visit();
@@ -53,6 +64,28 @@ public interface Ledger {
                 throw new DeniedException("no reminder");
             }
             countReminder(order);
+        }
+
+        /** Adds the verdict on a complete index. */
+        static <V> void compare(
+                StoredIndex<Integer, Long, V> index,
+                StoredMap<Long, V> map,
+                Function<V, Integer> function,
+                Map<String, Boolean> verdicts) {
+            if (index.isComplete()) {
+                List<Map.Entry<Long, V>> expected = map.entries(Span.all())
+                        .filter(row -> function.apply(row.getValue()) != null)
+                        .sorted(Map.Entry.comparingByValue(Comparator.comparing(function)))
+                        .toList();
+                verdicts.put(
+                        index.toString(),
+                        index.select(Span.all()).entries().toList().equals(expected));
+            }
+        }
+
+        /** Leaves out a slip without a reminder. */
+        static Integer ifAny(int reminders) {
+            return reminders == 0 ? null : reminders;
         }
 
         abstract void writeSlip(long order);

@@ -62,6 +62,7 @@ class ShopTest {
                 List.of(Feature.MAP, Feature.CHANGES, Feature.UPGRADES),
                 Situation.RELEASES_MIXED,
                 Situation.OLD_VALUE_READ,
+                Situation.INDEX_FILLED,
                 Situation.TIMER_OUTLASTS_VERSION);
     }
 

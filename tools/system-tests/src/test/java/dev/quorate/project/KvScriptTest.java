@@ -2,8 +2,13 @@ package dev.quorate.project;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.testing.Programs;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,5 +39,17 @@ final class KvScriptTest {
                     .as("what %s needs", folder)
                     .isSubsetOf(names);
         }
+    }
+
+    /** The gate builds with Maven first, so the script's own build runs nowhere else. */
+    @Test
+    @Tag("long")
+    void kvBuildsItselfFromItsSources(@TempDir Path copy) throws IOException {
+        List.of("mvn", "git").forEach(Programs::assumeInstalled);
+        String script = "git ls-files | tar -cf - -T - | tar -xf - -C \"$0\" && \"$0\"/bft-sample-kv/kv replica --help";
+
+        assertThat(Programs.run(
+                        new ProcessBuilder("sh", "-c", script, copy.toString()).directory(Sources.ROOT.toFile())))
+                .contains("Usage: kv replica");
     }
 }

@@ -1,16 +1,13 @@
 package dev.quorate.gateway.api;
 
 import dev.quorate.core.InvocationException;
-import dev.quorate.operator.json.Mappings;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.call.RemoteMethod;
 import dev.quorate.operator.inspect.ProblemKind;
+import dev.quorate.operator.json.JsonMethod;
+import dev.quorate.operator.json.Mappings;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,11 +69,11 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
      * @throws IllegalArgumentException if objects cannot have that interface
      */
     public static Api of(Class<?> type) {
-        // A method that is inherited twice is listed twice.
-        Map<String, RemoteMethod> methods = new TreeMap<>();
-        RemoteMethod.of(type)
-                .forEach(method -> methods.putIfAbsent(
-                        method.method().getName() + List.of(method.method().getParameterTypes()), method));
+        return of(type, type);
+    }
+
+    /** Only what one of the interfaces declares that a replicated interface extends. */
+    public static Api of(Class<?> replicated, Class<?> type) {
         Map<String, Watchable<?, ?>> collections = new TreeMap<>();
         for (Field field : type.getFields()) {
             if (field.getType() == Entries.class) {
@@ -85,39 +82,31 @@ public record Api(String name, List<Call> calls, Map<String, Watchable<?, ?>> co
                 collections.put(field.getName().toLowerCase(Locale.ROOT), new StoredEntries<>(entries));
             }
         }
+        List<JsonMethod> all = JsonMethod.of(replicated, replicated);
         return new Api(
                 type.getSimpleName(),
-                methods.values().stream()
-                        .map(method -> call(method, methods.values()))
+                JsonMethod.of(replicated, type).stream()
+                        .map(method -> call(method, all))
                         .toList(),
                 collections);
     }
 
-    private static Call call(RemoteMethod remote, Collection<RemoteMethod> all) {
-        Method method = remote.method();
-        boolean isOverloaded = all.stream()
-                .anyMatch(other ->
-                        !other.equals(remote) && other.method().getName().equals(method.getName()));
+    private static Call call(JsonMethod method, List<JsonMethod> all) {
+        RemoteMethod remote = method.remote();
         boolean sharesStoredName = all.stream()
-                .anyMatch(other -> !other.equals(remote) && other.name().equals(remote.name()));
-        StringBuilder name = new StringBuilder(method.getName());
-        Map<String, Type> parameters = new LinkedHashMap<>();
-        for (Parameter parameter : method.getParameters()) {
-            parameters.put(parameter.getName(), parameter.getParameterizedType());
-            if (isOverloaded) {
-                name.append('_').append(parameter.getType().getSimpleName().replace("[]", "s"));
-            }
-        }
+                        .filter(other -> other.remote().name().equals(remote.name()))
+                        .count()
+                > 1;
         return new Call(
-                name.toString(),
+                method.name(),
                 sharesStoredName ? Optional.empty() : Optional.of(remote.name()),
                 remote.isReadOnly(),
-                parameters,
-                remote.resultType(),
+                method.parameters(),
+                method.result(),
                 remote.exceptions(),
                 remote.exceptions().isEmpty()
-                        && Mappings.isPlain(remote.resultType())
-                        && parameters.values().stream().allMatch(Mappings::isPlain),
+                        && Mappings.isPlain(method.result())
+                        && method.parameters().values().stream().allMatch(Mappings::isPlain),
                 remote::encode,
                 answer -> decode(remote, answer));
     }

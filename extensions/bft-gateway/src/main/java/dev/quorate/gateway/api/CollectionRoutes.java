@@ -2,12 +2,13 @@ package dev.quorate.gateway.api;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.Watch;
+import dev.quorate.objects.codec.Codecs;
 import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.JsonType;
 import dev.quorate.operator.json.Mapping;
 import dev.quorate.operator.json.Mappings;
 import dev.quorate.operator.json.Mistake;
-import dev.quorate.objects.Watch;
-import dev.quorate.objects.codec.Codecs;
 import java.lang.reflect.Type;
 import java.util.Base64;
 import java.util.HashSet;
@@ -15,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.node.StringNode;
 
 /** Watches, reads and proves the entries of one collection. */
 final class CollectionRoutes<K, V> {
@@ -25,6 +26,7 @@ final class CollectionRoutes<K, V> {
     private static final Set<String> PAGING = Set.of("cursor", "limit");
 
     /** What {@code read} returns. */
+    @NullMarked
     record EntryPage<K, V>(List<Watchable.Entry<K, V>> entries, Optional<String> next) {}
 
     private final BftClient client;
@@ -46,9 +48,9 @@ final class CollectionRoutes<K, V> {
                 ? mappings.prefix(type)
                 : key;
         this.changes =
-                mappings.of(Mappings.generic(List.class, Mappings.generic(Watch.Change.class, boxedKey, boxedValue)));
-        this.page = mappings.of(Mappings.generic(EntryPage.class, boxedKey, boxedValue));
-        this.proof = mappings.of(Mappings.generic(Watchable.Proof.class, boxedKey, boxedValue));
+                mappings.of(JsonType.generic(List.class, JsonType.generic(Watch.Change.class, boxedKey, boxedValue)));
+        this.page = mappings.of(JsonType.generic(EntryPage.class, boxedKey, boxedValue));
+        this.proof = mappings.of(JsonType.generic(Watchable.Proof.class, boxedKey, boxedValue));
     }
 
     List<Route> routes(String path) {
@@ -126,7 +128,7 @@ final class CollectionRoutes<K, V> {
     private static Optional<Object> read(Route.Request request, String name, Mapping mapping) {
         return request.parameter(name).map(text -> {
             try {
-                return mapping.reader().apply(mapping.isText() ? new StringNode(text) : Json.read(text));
+                return mapping.parse(text);
             } catch (IllegalArgumentException e) {
                 throw new Mistake(name + ": " + e.getMessage(), e);
             }

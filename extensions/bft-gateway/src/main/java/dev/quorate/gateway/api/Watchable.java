@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
 /** Entries that callers can watch, read and prove. The futures fail as those of {@link BftClient} do. */
+@NullMarked
 public interface Watchable<K, V> {
     /**
      * The keys that a caller has asked for: one key, those with a prefix, or a range. A proof may have both a prefix and {@code after}.

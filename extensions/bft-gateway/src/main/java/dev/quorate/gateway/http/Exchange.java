@@ -251,6 +251,9 @@ final class Exchange {
         problem.ifPresentOrElse(
                 some -> shared.log().problem(hasToken, line, some),
                 () -> shared.log().info(hasToken, line));
+        if (nanos >= RequestLog.SLOW_NANOS && (is(Route.Kind.WRITE) || is(Route.Kind.READ))) {
+            shared.log().slow(line.get(), shared.health()::position);
+        }
         if (!isAnswered) {
             shared.meters().onAnswer(route == null ? "" : route.path(), status, nanos);
         }
@@ -340,6 +343,7 @@ final class Exchange {
                 && (OPEN_PATHS.contains(target.path()) || shared.routes().has(target.path()));
         return id + " " + connection.peer() + " "
                 + (List.of("GET", "HEAD", "POST").contains(method) ? method : "-") + " "
-                + (isKnown ? target.path() : "-");
+                + (isKnown ? target.path() : "-")
+                + RequestLog.trace(head.headers().get("traceparent"));
     }
 }

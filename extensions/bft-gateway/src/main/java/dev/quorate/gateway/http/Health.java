@@ -13,6 +13,8 @@ import dev.quorate.core.runtime.SigningClient;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.operator.cli.ReadSource;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,23 @@ final class Health {
     void drain() {
         isDraining = true;
         LOG.info("Not ready: the gateway stops when its callers have left");
+    }
+
+    /** Where the cluster stands now, in words. A reply does not name its call's position, but that is no later than this one. */
+    CompletableFuture<String> position() {
+        List<CompletableFuture<Long>> executed = client.inspect().values().stream()
+                .map(answer -> answer.handle(
+                        (status, _) -> status == null ? -1 : status.executed().value()))
+                .toList();
+        return CompletableFuture.allOf(executed.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> executed.stream()
+                        .map(CompletableFuture::join)
+                        .sorted(Comparator.reverseOrder())
+                        .skip(client.cluster().f()) // So many may lie.
+                        .findFirst()
+                        .filter(position -> position >= 0)
+                        .map(position -> "at position " + position + " or shortly before")
+                        .orElse("at an unknown position"));
     }
 
     boolean isDraining() {

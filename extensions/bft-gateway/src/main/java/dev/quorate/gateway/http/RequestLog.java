@@ -7,9 +7,12 @@ import dev.quorate.transport.thread.LogThrottle;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +22,7 @@ import org.slf4j.event.Level;
 
 /**
  * One line for each request with a token, and lines at a bounded rate for all others. A line holds nothing that the caller
- * has sent but the request's id, so it omits the messages of problems and exceptions. Lines are escaped all the same. For the event loop only.
+ * has sent but the request's id and trace, so it omits the messages of problems and exceptions. Lines are escaped all the same. For the event loop only.
  */
 final class RequestLog {
     private static final Logger LOG = LoggerFactory.getLogger(RequestLog.class);
@@ -27,8 +30,13 @@ final class RequestLog {
     /** Of each topic, for callers with a token. */
     static final int WARNINGS_PER_MINUTE = 100;
 
+    static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int MAX_FRAMES = 8;
     private static final Pattern ID = Pattern.compile("[\\w.:-]{1,64}");
+
+    /** W3C Trace Context. A later version may append fields, which are not logged. */
+    private static final Pattern TRACE = Pattern.compile("([0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2})(-.*)?");
 
     private final Map<String, Integer> warnings = new HashMap<>();
     private final Map<String, LogThrottle> strangers = new HashMap<>();
@@ -39,6 +47,27 @@ final class RequestLog {
         return given != null && ID.matcher(given).matches()
                 ? given
                 : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** How a line shows a {@code traceparent} header; empty if that is null or malformed. */
+    static String trace(String given) {
+        Matcher trace = TRACE.matcher(Objects.requireNonNullElse(given, ""));
+        return trace.matches() ? " traceparent=" + trace.group(1) : "";
+    }
+
+    /** Names a slow call together with a position, by which the replicas' logs find it. Asking for that is not free, so it is bounded. */
+    void slow(String line, Supplier<CompletableFuture<String>> position) {
+        if (count("slow") <= WARNINGS_PER_MINUTE) {
+            var _ = position.get().thenAccept(where -> LOG.warn("Slow call: {}, {}", LogText.of(line), where));
+        }
+    }
+
+    private int count(String topic) {
+        if (System.nanoTime() - minuteStartNanos > TimeUnit.MINUTES.toNanos(1)) {
+            minuteStartNanos = System.nanoTime();
+            warnings.clear();
+        }
+        return warnings.merge(topic, 1, Integer::sum);
     }
 
     void info(boolean hasToken, Supplier<String> line) {
@@ -65,11 +94,7 @@ final class RequestLog {
             ofStranger(Level.WARN, topic, line);
             return;
         }
-        if (System.nanoTime() - minuteStartNanos > TimeUnit.MINUTES.toNanos(1)) {
-            minuteStartNanos = System.nanoTime();
-            warnings.clear();
-        }
-        int count = warnings.merge(topic, 1, Integer::sum);
+        int count = count(topic);
         if (count > WARNINGS_PER_MINUTE) {
             info(hasToken, line);
         } else {

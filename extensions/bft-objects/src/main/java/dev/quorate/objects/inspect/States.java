@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Shows the parts of one verified state as {@link Untyped} values, or as bytes if they are not of replicated objects. Not thread-safe. */
 public final class States {
@@ -75,6 +77,11 @@ public final class States {
             return Optional.of(shown);
         }
         return journal.next(key, value).map(entry -> Map.of("journal", JournalEntries.show(entry)));
+    }
+
+    /** The names of the collections whose declarations it has met. */
+    public SortedSet<String> collections() {
+        return new TreeSet<>(versions.values().stream().map(Declared::name).toList());
     }
 
     /** A declaration needs no trust, because keys and values name their own by its digest. */

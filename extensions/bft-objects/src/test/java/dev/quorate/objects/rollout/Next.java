@@ -1,20 +1,16 @@
 package dev.quorate.objects.rollout;
 
-import dev.quorate.objects.Agreed;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.Prefix;
 import dev.quorate.objects.ReadOnly;
 import dev.quorate.objects.Span;
+import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.StoredMap;
-import dev.quorate.objects.StoredSet;
-import dev.quorate.objects.StoredTimers;
 import dev.quorate.objects.WatchRule;
 import dev.quorate.objects.evolution.KnownAs;
-import dev.quorate.objects.evolution.Migrating;
 import dev.quorate.objects.evolution.SinceVersion;
 import dev.quorate.objects.journal.JournalRules;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -59,46 +55,19 @@ final class Next {
         Optional<List<Long>> ofPayee(String payee, long from);
     }
 
-    static final class Ledger implements Escrows, Migrating {
+    static final class Ledger implements Escrows {
         private final StoredMap<Long, Deal> deals = new StoredMap<>(WatchRule.anyone());
-        private final Agreed agreed;
         private long lastId;
 
         @SinceVersion(1)
-        private final StoredSet<PayeeDeal> byPayee = new StoredSet<>();
-
-        @SinceVersion(1)
-        private final StoredTimers<Long> indexing = new StoredTimers<>(this::indexFrom);
-
-        Ledger(Agreed agreed) {
-            this.agreed = agreed;
-        }
-
-        @Override
-        public void migrateToVersion(int version) {
-            if (version == 1) {
-                indexing.set(0L, Instant.EPOCH);
-            }
-        }
-
-        private void indexFrom(long first) {
-            List<Deal> step = deals.values(Span.from(first)).limit(200).toList();
-            step.forEach(this::index);
-            if (step.size() == 200) {
-                indexing.set(step.get(199).id() + 1, agreed.time().plusMillis(10));
-            }
-        }
-
-        private void index(Deal deal) {
-            byPayee.add(new PayeeDeal(deal.terms().payee(), deal.id()));
-        }
+        private final StoredIndex<PayeeDeal, Long, Deal> byPayee =
+                deals.indexBy(deal -> new PayeeDeal(deal.terms().payee(), deal.id()));
 
         @Override
         public long open(List<Terms> terms) {
             for (Terms each : terms) {
                 Deal deal = new Deal(++lastId, each, new Held());
                 deals.put(deal.id(), deal);
-                index(deal);
             }
             return lastId;
         }
@@ -110,14 +79,14 @@ final class Next {
 
         @Override
         public Optional<List<Long>> ofPayee(String payee, long from) {
-            if (indexing.size() > 0) {
+            if (!byPayee.isComplete()) {
                 return Optional.empty();
             }
-            return Optional.of(
-                    byPayee.elements(Prefix.of(PayeeDeal.class, payee), Span.from(new PayeeDeal(payee, from)))
-                            .limit(1000)
-                            .map(PayeeDeal::id)
-                            .toList());
+            return Optional.of(byPayee.select(Prefix.of(PayeeDeal.class, payee), Span.from(new PayeeDeal(payee, from)))
+                    .values()
+                    .limit(1000)
+                    .map(Deal::id)
+                    .toList());
         }
     }
 

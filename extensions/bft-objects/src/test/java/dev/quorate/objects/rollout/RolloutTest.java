@@ -46,7 +46,9 @@ class RolloutTest {
         cluster.raise();
         escrows.open(List.of(WITH_FEE));
         assertThat(escrows.ofPayee("ann", 0)).isEmpty();
-        client.advance(Duration.ofMillis(10));
+        for (int step = 0; step < 10; step++) {
+            client.advance(Duration.ofMillis(1));
+        }
         assertThat(escrows.ofPayee("ann", 0).orElseThrow()).hasSize(301);
     }
 

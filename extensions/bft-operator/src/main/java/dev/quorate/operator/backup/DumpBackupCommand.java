@@ -13,6 +13,7 @@ import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Program;
+import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -22,6 +23,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code dump-backup}. */
@@ -47,6 +49,12 @@ public final class DumpBackupCommand implements Callable<Integer> {
 
     @Mixin
     private TrustedBackup file;
+
+    @Option(
+            names = "--collection",
+            paramLabel = "NAME",
+            description = "Print only the entries of this stored collection, as in Ledger.accounts or accounts.")
+    private String collection;
 
     @Override
     public Integer call() throws IOException {
@@ -84,7 +92,11 @@ public final class DumpBackupCommand implements Callable<Integer> {
                 return reader.nextNode().orElseThrow().content();
             };
             Node.parse(nodes.next())
-                    .forEachEntry(nodes, (key, value) -> state.entry(key, value).ifPresent(this::print));
+                    .forEachEntry(nodes, (key, value) -> state.entry(key, value).ifPresent(this::printIfSelected));
+        }
+        if (collection != null && state.collections().stream().noneMatch(name -> Text.names(collection, name))) {
+            throw CliException.mistake("the backup has no entries of '" + Text.escape(collection) + "', but of "
+                    + Text.escape(state.collections().toString()));
         }
         return reader.finish(new Tails(trust));
     }
@@ -92,12 +104,18 @@ public final class DumpBackupCommand implements Callable<Integer> {
     private void printFields(StateImage image, States state) throws IOException {
         Optional<Map<String, Object>> fields = state.fields(new SnapshotReader(image.service()));
         if (fields.isPresent()) {
-            fields.get().forEach((name, value) -> print(Untyped.object("field", name, "value", value)));
+            fields.get().forEach((name, value) -> printIfSelected(Untyped.object("field", name, "value", value)));
             return;
         }
         InputStream in = image.service();
         for (byte[] piece = in.readNBytes(PIECE_BYTES); piece.length > 0; piece = in.readNBytes(PIECE_BYTES)) {
-            print(Map.of("snapshotBytes", piece));
+            printIfSelected(Map.of("snapshotBytes", piece));
+        }
+    }
+
+    private void printIfSelected(Map<String, Object> line) {
+        if (collection == null || (line.get("collection") instanceof String name && Text.names(collection, name))) {
+            print(line);
         }
     }
 

@@ -20,6 +20,7 @@ public final class CommandGroups {
     /** The everyday tasks come first. */
     public static final List<Group> OF_OPERATORS = List.of(
             new Group("Run and monitor a cluster", "init", "replica", "gateway", "status", "top", "dash", "may-stop"),
+            new Group("Look at and call the service", "get", "scan", "call", "load"),
             new Group(
                     "Back up and repair",
                     "backup",

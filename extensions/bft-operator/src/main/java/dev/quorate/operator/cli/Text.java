@@ -61,4 +61,9 @@ public final class Text {
     public static String quote(Path path) {
         return PrivateFiles.quote(path);
     }
+
+    /** Whether a user means a member such as {@code Ledger.accounts}, with or without its interface. */
+    public static boolean names(String typed, String member) {
+        return member.equals(typed) || member.endsWith("." + typed);
+    }
 }

@@ -2,6 +2,7 @@ package dev.quorate.operator.inspect;
 
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.LineSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.journal.store.Chain;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;

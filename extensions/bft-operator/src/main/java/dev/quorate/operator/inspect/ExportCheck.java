@@ -10,6 +10,7 @@ import dev.quorate.objects.codec.Untyped;
 import dev.quorate.objects.journal.JournalEntry;
 import dev.quorate.objects.journal.store.JournalHead;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;

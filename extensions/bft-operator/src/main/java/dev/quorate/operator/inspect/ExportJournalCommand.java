@@ -8,6 +8,7 @@ import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.journal.Journal;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.cli.WrongAnswers;

@@ -6,6 +6,7 @@ import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.LineSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -4,6 +4,7 @@ import dev.quorate.core.NumberRanges;
 import dev.quorate.crypto.files.PrivateFiles;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.operator.cli.Pipes;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.Text;

@@ -5,6 +5,7 @@ import dev.quorate.crypto.files.UserFiles;
 import dev.quorate.objects.journal.store.ExportFormat;
 import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.LineSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -30,7 +30,7 @@ final class Composites {
         ObjectNode schema = Json.schema("object").put("additionalProperties", false);
         members.forEach((name, member) -> {
             schema.withObjectProperty("properties").set(name, member.schema());
-            if (member.absence() != Mapping.Absence.EMPTY) {
+            if (!member.absence().mayBeLeftOut()) {
                 schema.withArrayProperty("required").add(name);
             }
         });
@@ -98,13 +98,11 @@ final class Composites {
         Mapping present = inner.absence() == Mapping.Absence.EMPTY
                 ? array(inner, ArrayList::new).as(Composites::only, List::of)
                 : inner;
-        ObjectNode schema = Json.object();
-        schema.putArray("anyOf").add(present.schema()).add(Json.schema("null"));
         return new Mapping(
-                schema,
-                json -> Optional.of(present.read(json)),
-                (value, out) -> present.write(((Optional<?>) value).orElse(null), out),
-                Mapping.Absence.EMPTY);
+                        present.schema(),
+                        json -> Optional.of(present.read(json)),
+                        (value, out) -> present.write(((Optional<?>) value).orElse(null), out))
+                .orNull(Mapping.Absence.EMPTY);
     }
 
     private static Object only(Object list) {
@@ -188,9 +186,6 @@ final class Composites {
                             Map<Object, Object> map = empty.get();
                             List<Object[]> all = ((List<?>) entries)
                                     .stream().map(Object[].class::cast).toList();
-                            require(
-                                    all.stream().allMatch(entry -> entry != null && entry[0] != null),
-                                    "a key in each entry");
                             if (map instanceof HashMap) {
                                 requireFewCollisions(
                                         all.stream().map(entry -> entry[0]).toList());

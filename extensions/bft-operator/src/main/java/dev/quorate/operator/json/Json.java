@@ -2,6 +2,7 @@ package dev.quorate.operator.json;
 
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -106,6 +107,16 @@ public final class Json {
             content.writeTo(out);
             out.writeRaw('\n');
         }
+    }
+
+    /** One line in ASCII, without its line break, so that it survives any terminal's encoding. */
+    public static String ascii(Content content) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out =
+                MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII).createGenerator(text)) {
+            content.writeTo(out);
+        }
+        return text.toString();
     }
 
     /** Indented and in ASCII, so that it survives any terminal's encoding. */

@@ -5,6 +5,7 @@ import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * How the values of one type are read, written and described. The three are made in one place, so that they agree.
@@ -21,15 +22,21 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
 
     /** What JSON's null stands for. */
     public enum Absence {
-        /** Nothing, because the type is primitive. */
+        /** Nothing. */
         REFUSED,
         NULL,
+        /** Null, in a member that may also be left out. */
+        OPTIONAL_NULL,
         /** An empty {@code Optional}. Such a member may also be left out. */
-        EMPTY
+        EMPTY;
+
+        boolean mayBeLeftOut() {
+            return this == OPTIONAL_NULL || this == EMPTY;
+        }
     }
 
     Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writer writer) {
-        this(schema, reader, writer, Absence.NULL);
+        this(schema, reader, writer, Absence.REFUSED);
     }
 
     /** Throws an {@link IllegalArgumentException} that names the place of a mistake. */
@@ -39,8 +46,8 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
         } else if (absence == Absence.EMPTY) {
             return Optional.empty();
         }
-        require(json.isNull(), "this member, but it is missing");
-        require(absence == Absence.NULL, "a value, not null");
+        require(json.isNull() || absence.mayBeLeftOut(), "this member, but it is missing");
+        require(absence != Absence.REFUSED, "a value, not null");
         return null;
     }
 
@@ -60,6 +67,18 @@ public record Mapping(ObjectNode schema, Function<JsonNode, Object> reader, Writ
         } else {
             writer.write(value, out);
         }
+    }
+
+    /** Reads an argument of a command or a query, in which a string has no quotes. */
+    public Object parse(String text) {
+        return read(isText() ? new StringNode(text) : Json.read(text));
+    }
+
+    /** The same type, with null as a further value. */
+    Mapping orNull(Absence meaning) {
+        ObjectNode either = Json.object();
+        either.putArray("anyOf").add(schema).add(Json.schema("null"));
+        return new Mapping(either, reader, writer, meaning);
     }
 
     /** Whether its JSON is a string. */

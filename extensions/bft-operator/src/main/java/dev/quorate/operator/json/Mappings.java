@@ -33,38 +33,29 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.databind.JavaType;
 import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.type.TypeFactory;
 
 /** Makes the {@link Mapping} of each type that replicated objects allow, and collects the schemas that have names. For one thread. */
 public final class Mappings {
-    private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
-
     private static final Set<Class<?>> PLAIN_VALUES = Set.of(
             String.class, byte[].class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class, Void.class);
     private static final Set<Class<?>> PLAIN_CONTAINERS = Set.of(Optional.class, List.class, Set.class);
 
-    private final Map<JavaType, Mapping> named = new HashMap<>();
+    private final Map<JsonType, Mapping> named = new HashMap<>();
     private final ObjectNode schemas = Json.object();
     private final ObjectNode renamed = Json.object();
     private boolean hasChoices;
 
-    /** A class with type arguments. */
-    public static Type generic(Class<?> type, Type... arguments) {
-        return TYPES.constructParametricType(
-                type, Stream.of(arguments).map(TYPES::constructType).toArray(JavaType[]::new));
-    }
-
     /** Whether a type consists only of Java's simplest ones, which run no code of the application and have short JSON. */
     public static boolean isPlain(Type declared) {
-        JavaType type = TYPES.constructType(declared);
-        if (type.hasRawClass(Map.class)) {
-            return type.getKeyType().hasRawClass(String.class) && isPlain(type.getContentType());
-        } else if (PLAIN_CONTAINERS.contains(type.getRawClass())) {
-            return isPlain(type.containedTypeOrUnknown(0));
+        JsonType type = JsonType.of(declared);
+        if (type.raw() == Map.class) {
+            return type.arguments().getFirst().raw() == String.class
+                    && isPlain(type.arguments().getLast());
+        } else if (PLAIN_CONTAINERS.contains(type.raw())) {
+            return isPlain(type.arguments().getFirst());
         }
-        return type.isPrimitive() || PLAIN_VALUES.contains(type.getRawClass());
+        return type.raw().isPrimitive() || PLAIN_VALUES.contains(type.raw());
     }
 
     /** The schemas to which those of the mappings refer, by name. Others may be added. */
@@ -93,8 +84,20 @@ public final class Mappings {
     }
 
     public Mapping of(Type declared) {
-        JavaType type = TYPES.constructType(declared);
-        Class<?> raw = type.getRawClass();
+        JsonType type = JsonType.of(declared);
+        Mapping present = withoutNull(type.with(JsonType.Nullness.NON_NULL));
+        if (present.absence() == Mapping.Absence.EMPTY || type.raw() == Void.class) {
+            return present;
+        }
+        return switch (type.nullness()) {
+            case NON_NULL -> present;
+            case NULLABLE -> present.orNull(Mapping.Absence.OPTIONAL_NULL);
+            case UNSPECIFIED -> present.orNull(Mapping.Absence.NULL);
+        };
+    }
+
+    private Mapping withoutNull(JsonType type) {
+        Class<?> raw = type.raw();
         hasChoices |= raw.isEnum() || (raw.isInterface() && raw.isSealed());
         if (raw.isEnum()) {
             Stream.of(raw.getFields()).forEach(constant -> noteName(Names.of(raw), constant.getName(), constant));
@@ -107,19 +110,24 @@ public final class Mappings {
                     ? named.get(type)
                     : name(type, raw.isRecord() ? ofRecord(type) : ofSealed(type));
         } else if (raw == Optional.class) {
-            return Composites.optional(of(type.containedType(0)));
-        } else if (type.isCollectionLikeType()) {
-            return Composites.array(of(type.getContentType()), () -> collection(raw));
-        } else if (type.isMapLikeType()) {
+            return Composites.optional(of(firstOf(type)));
+        } else if (Collection.class.isAssignableFrom(raw)) {
+            return Composites.array(of(type.arguments().getLast()), () -> collection(raw));
+        } else if (Map.class.isAssignableFrom(raw)) {
             // Sorted, so that a retried call is the same call even if its caller lists the keys in another order.
             Supplier<Map<Object, Object>> empty =
                     raw == LinkedHashMap.class || raw == SequencedMap.class ? LinkedHashMap::new : TreeMap::new;
-            return type.getKeyType().hasRawClass(String.class)
-                    ? Composites.dictionary(of(type.getContentType()), empty)
-                    : Composites.entries(of(type.getKeyType()), of(type.getContentType()), empty);
+            return firstOf(type).raw() == String.class
+                    ? Composites.dictionary(of(type.arguments().getLast()), empty)
+                    : Composites.entries(of(firstOf(type)), of(type.arguments().getLast()), empty);
         }
         throw new IllegalArgumentException(
                 raw.getName() + " has no JSON: use a type that docs/build/gateway-clients.md lists");
+    }
+
+    /** The content of an {@code Optional}, or the key of a map. */
+    private static JsonType firstOf(JsonType type) {
+        return type.arguments().getFirst().with(JsonType.Nullness.NON_NULL);
     }
 
     private static Collection<Object> collection(Class<?> type) {
@@ -138,8 +146,8 @@ public final class Mappings {
 
     /** The first components of a record, without its last one. In Java, they are an array. */
     public Mapping prefix(Type record) {
-        List<Mapping> all = components(TYPES.constructType(record)).values().stream()
-                .map(this::of)
+        List<Mapping> all = components(JsonType.of(record)).values().stream()
+                .map(component -> of(JsonType.of(component).with(JsonType.Nullness.NON_NULL)))
                 .toList();
         return Composites.firstOf(all.subList(0, all.size() - 1));
     }
@@ -151,7 +159,7 @@ public final class Mappings {
             Map<String, Field> visible = new LinkedHashMap<>();
             fields.forEach(field -> visible.putIfAbsent(field.getName(), field));
             Map<String, Type> members = new LinkedHashMap<>();
-            visible.forEach((name, field) -> members.put(name, field.getGenericType()));
+            visible.forEach((name, field) -> members.put(name, JsonType.declared(field.getAnnotatedType(), field)));
             classes.put(
                     type,
                     object(members)
@@ -164,20 +172,20 @@ public final class Mappings {
         return Composites.choice(classes);
     }
 
-    private static Map<String, Type> components(JavaType record) {
+    private static Map<String, Type> components(JsonType record) {
         Map<String, Type> members = new LinkedHashMap<>();
-        for (RecordComponent component : record.getRawClass().getRecordComponents()) {
-            members.put(component.getName(), TYPES.resolveMemberType(component.getGenericType(), record.getBindings()));
+        for (RecordComponent component : record.raw().getRecordComponents()) {
+            members.put(component.getName(), record.typeOf(component));
         }
         return members;
     }
 
     /** A caller may leave out what later service versions have added. It is read in the oldest form that has all its members. */
-    private Mapping ofRecord(JavaType type) {
-        Stream.of(type.getRawClass().getRecordComponents())
-                .forEach(each -> noteName(Names.of(type.getRawClass()), each.getName(), each));
+    private Mapping ofRecord(JsonType type) {
+        Stream.of(type.raw().getRecordComponents())
+                .forEach(each -> noteName(Names.of(type.raw()), each.getName(), each));
         NavigableMap<Integer, Mapping> forms =
-                Version.forms(0, version -> ofRecord(type, RecordMaker.parametersIn(type.getRawClass(), version)));
+                Version.forms(0, version -> ofRecord(type, RecordMaker.parametersIn(type.raw(), version)));
         Mapping newest = forms.lastEntry().getValue();
         if (forms.size() == 1) {
             return newest;
@@ -198,11 +206,11 @@ public final class Mappings {
                 newest.writer());
     }
 
-    private Mapping ofRecord(JavaType type, List<RecordComponent> components) {
+    private Mapping ofRecord(JsonType type, List<RecordComponent> components) {
         List<Method> accessors =
                 components.stream().map(each -> open(each.getAccessor())).toList();
         Constructor<?> constructor =
-                RecordMaker.constructor(type.getRawClass(), components).orElseThrow();
+                RecordMaker.constructor(type.raw(), components).orElseThrow();
         Map<String, Type> members = components(type);
         members.keySet()
                 .retainAll(components.stream().map(RecordComponent::getName).toList());
@@ -214,17 +222,17 @@ public final class Mappings {
                                 .toArray());
     }
 
-    private Mapping ofSealed(JavaType type) {
+    private Mapping ofSealed(JsonType type) {
         Map<Class<?>, Mapping> classes = new LinkedHashMap<>();
-        for (Class<?> permitted : type.getRawClass().getPermittedSubclasses()) {
-            noteName(Names.of(type.getRawClass()), permitted.getSimpleName(), permitted);
-            classes.put(permitted, of(TYPES.constructSpecializedType(type, permitted)));
+        for (Class<?> permitted : type.raw().getPermittedSubclasses()) {
+            noteName(Names.of(type.raw()), permitted.getSimpleName(), permitted);
+            classes.put(permitted, of(type.narrowedTo(permitted)));
         }
         return Composites.choice(classes);
     }
 
     /** Generators make a type of each named schema. */
-    private Mapping name(JavaType type, Mapping mapping) {
+    private Mapping name(JsonType type, Mapping mapping) {
         String name = nameOf(type);
         for (int i = 2; schemas.has(name); i++) {
             name = nameOf(type) + i;
@@ -234,18 +242,16 @@ public final class Mappings {
         return named.get(type);
     }
 
-    private static String nameOf(JavaType type) {
-        return type.getRawClass().getSimpleName().replace("[]", "s").replaceAll("\\W", "_")
-                + type.getBindings().getTypeParameters().stream()
-                        .map(each -> "_" + nameOf(each))
-                        .collect(Collectors.joining());
+    private static String nameOf(JsonType type) {
+        return type.raw().getSimpleName().replace("[]", "s").replaceAll("\\W", "_")
+                + type.arguments().stream().map(each -> "_" + nameOf(each)).collect(Collectors.joining());
     }
 
     /** Makes a member of the application accessible. */
     public static <M extends AccessibleObject> M open(M member) {
         if (!member.trySetAccessible()) {
             throw new IllegalArgumentException(
-                    member + " is closed to reflection: let module-info.java open its package to dev.quorate.gateway");
+                    member + " is closed to reflection: let module-info.java open its package");
         }
         return member;
     }

@@ -90,10 +90,7 @@ final class Scalars {
         if (type.isEnum()) {
             return Optional.of(constants(type));
         }
-        return Optional.ofNullable(ALL.get(MethodType.methodType(type).wrap().returnType()))
-                .map(boxed -> type.isPrimitive()
-                        ? new Mapping(boxed.schema(), boxed.reader(), boxed.writer(), Mapping.Absence.REFUSED)
-                        : boxed);
+        return Optional.ofNullable(ALL.get(MethodType.methodType(type).wrap().returnType()));
     }
 
     private static Mapping constants(Class<?> type) {

@@ -21,6 +21,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -84,10 +85,13 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterConfig config;
         SortedMap<ReplicaId, ReplicaStatus> answers;
         Map<ReplicaId, String> refusals;
+        List<String> indexes;
         try (BftClient bft = key.connectToProbe(spec)) {
             answers = ask(bft);
             refusals = StatusProbe.refusals(bft, answers.keySet());
             config = bft.cluster(); // Perhaps it was changed since the file was written.
+            indexes =
+                    ClusterHealth.of(config, answers).isAvailable() ? IndexReport.lines(spec, bft, timeout) : List.of();
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(StatusTable.heading(config));
@@ -106,6 +110,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (health.isAvailable()) {
             budgetHint(config, answers).ifPresent(out::println);
         }
+        indexes.forEach(out::println);
         raiseHint(config).ifPresent(out::println);
         long voting = answers.values().stream()
                 .filter(status -> status.rejoining().isEmpty())

@@ -33,6 +33,7 @@ import dev.quorate.objects.journal.store.StoredEntry;
 import dev.quorate.operator.Depot;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.JsonText;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.OldLevels;

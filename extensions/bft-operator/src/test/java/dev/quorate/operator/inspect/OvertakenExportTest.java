@@ -6,6 +6,7 @@ import dev.quorate.core.BftClient;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.operator.Depot;
+import dev.quorate.operator.cli.LineSource;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;

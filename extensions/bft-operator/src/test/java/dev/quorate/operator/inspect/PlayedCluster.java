@@ -40,6 +40,7 @@ import dev.quorate.crypto.Signer;
 import dev.quorate.objects.LocalClient;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.codec.Codec;
+import dev.quorate.operator.cli.LineSource;
 import dev.quorate.testing.ClusterKeys;
 import dev.quorate.testing.Patience;
 import dev.quorate.usig.UsigIdentity;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.objects.evolution.SinceVersion;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -98,7 +99,9 @@ class MappingsTest {
     private final Mappings mappings = new Mappings();
 
     private Mapping mapping(String name) throws NoSuchMethodException {
-        return mappings.of(Types.class.getDeclaredMethod(name).getGenericReturnType());
+        Method accessor = Types.class.getDeclaredMethod(name);
+        JsonType type = JsonType.declared(accessor.getAnnotatedReturnType(), accessor);
+        return mappings.of(name.equals("boxed") ? type : type.with(JsonType.Nullness.NON_NULL));
     }
 
     private String again(String name, String json) throws NoSuchMethodException {
@@ -214,7 +217,7 @@ class MappingsTest {
         set      | ["a","a"]                      | only once
         set      | [null]                         | no null
         prices   | [{"key":"1","value":"RED"},{"key":"1.0","value":"RED"}] | only once
-        prices   | [null]                         | a key
+        prices   | [null]                         | not null
         """)
     void aMistakeIsNamed(String name, String json, String message) {
         assertThatThrownBy(() -> again(name, json))
@@ -289,7 +292,7 @@ class MappingsTest {
         assertThat(mapping("result").schema()).isEqualTo(Json.reference("Result_List_Long"));
         assertThat(mappings.schemas().at("/Result_List_Long/oneOf/0/properties/Ok"))
                 .isEqualTo(Json.reference("Ok_List_Long"));
-        assertThat(mappings.schemas().at("/Ok_List_Long/properties/value/items"))
+        assertThat(mappings.schemas().at("/Ok_List_Long/properties/value/anyOf/0/items/anyOf/0"))
                 .isEqualTo(mapping("wide").schema());
         assertThat(mappings.schemas().at("/Failed_List_Long/required")).hasToString("[\"why\"]");
     }
@@ -311,13 +314,13 @@ class MappingsTest {
 
     @Test
     void theExponentsOfOneBodyShareALimit() {
-        Mapping decimals = mappings.of(Mappings.generic(List.class, BigDecimal.class));
+        Mapping decimals = mappings.of(JsonType.generic(List.class, BigDecimal.class));
         String many = Collections.nCopies(1100, "\"1e1000\"").toString();
         assertThatThrownBy(() -> decimals.read(Json.read(many))).hasMessageContaining("in all numbers together");
         assertThat((List<?>) decimals.read(Json.read(many.replace("1000", "900"))))
                 .hasSize(1100);
         assertThat((List<?>)
-                        mappings.of(Mappings.generic(List.class, String.class)).read(Json.read(many)))
+                        mappings.of(JsonType.generic(List.class, String.class)).read(Json.read(many)))
                 .hasSize(1100);
     }
 

@@ -43,6 +43,7 @@ public enum Invariant {
     RELEASED_IS_FREE,
     KEPT_LEASE_LASTS,
     TRUE_JOURNAL,
+    TRUE_INDEXES,
 
     // Evidence
     MAKES_VALID,

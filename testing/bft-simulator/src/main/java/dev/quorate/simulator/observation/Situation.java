@@ -158,6 +158,7 @@ public enum Situation {
     KEPT_LEASE_LOST("kept lease is lost"),
     RELEASES_MIXED("replicas with the old and the new release execute calls"),
     TIMER_OUTLASTS_VERSION("timer of the old service version fires in the new one"),
+    INDEX_FILLED("index has been filled in several steps"),
     OLD_VALUE_READ("new client reads a value of the old service version"),
     TIMER_OUTLASTS_RECOVERY("timer from before a recovery fires after it"),
 

@@ -18,6 +18,7 @@ import dev.quorate.objects.Agreed;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.Prefix;
 import dev.quorate.objects.Span;
+import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.StoredMap;
 import dev.quorate.objects.StoredQueue;
 import dev.quorate.objects.StoredSet;
@@ -37,9 +38,7 @@ final class Wholesaler implements OrderEntry {
     private static final int MAX_CUSTOMER_DATA = 500;
     private static final int RECENT_ORDERS = 20;
 
-    record Name(DistrictId district, String last, String first, int customer) {}
-
-    record CustomersOrder(CustomerId customer, int order) {}
+    record Name(DistrictId district, String last, String first) {}
 
     private final Agreed agreed;
     private final StoredMap<Integer, Warehouse> warehouses = new StoredMap<>(WatchRule.anyone());
@@ -51,8 +50,9 @@ final class Wholesaler implements OrderEntry {
     private final StoredMap<LineId, Line> lines = new StoredMap<>(WatchRule.anyone());
     private final StoredMap<Integer, Item> items = new StoredMap<>();
     private final StoredMap<StockId, Stock> stocks = new StoredMap<>();
-    private final StoredSet<Name> customersByName = new StoredSet<>();
-    private final StoredSet<CustomersOrder> ordersByCustomer = new StoredSet<>();
+    private final StoredIndex<Name, CustomerId, Customer> customersByName =
+            customers.indexBy(customer -> new Name(customer.id().district(), customer.last(), customer.first()));
+    private final StoredIndex<CustomerId, OrderId, Order> ordersByCustomer = orders.indexBy(Order::customerId);
 
     Wholesaler(Agreed agreed) {
         this.agreed = agreed;
@@ -127,9 +127,11 @@ final class Wholesaler implements OrderEntry {
         return new Status(
                 customer,
                 ordersByCustomer
-                        .descending(Prefix.of(CustomersOrder.class, customer.id()), Span.all())
+                        .equalTo(customer.id())
+                        .descending()
+                        .values()
                         .findFirst()
-                        .map(last -> fullOrder(new OrderId(customer.id().district(), last.order()))));
+                        .map(this::withLines));
     }
 
     @Override
@@ -141,7 +143,7 @@ final class Wholesaler implements OrderEntry {
                     .findFirst()
                     .ifPresent(delivered::add);
         }
-        delivered.forEach(id -> deliver(fullOrder(id), carrier));
+        delivered.forEach(id -> deliver(withLines(orders.get(id).orElseThrow()), carrier));
         return delivered;
     }
 
@@ -169,19 +171,19 @@ final class Wholesaler implements OrderEntry {
     /** Clause 2.5.2.2: of several customers with one last name, the middle one by first name. */
     private Customer find(Who who) {
         if (who instanceof ByName by) {
-            List<Name> names = customersByName
-                    .elements(Prefix.of(Name.class, by.district(), by.last()), Span.all())
+            List<Customer> named = customersByName
+                    .select(Prefix.of(Name.class, by.district(), by.last()))
+                    .values()
                     .toList();
-            return find(new ById(new CustomerId(
-                    by.district(), names.get((names.size() - 1) / 2).customer())));
+            return named.get((named.size() - 1) / 2);
         }
         return customers.get(((ById) who).id()).orElseThrow();
     }
 
-    private FullOrder fullOrder(OrderId id) {
+    private FullOrder withLines(Order order) {
         return new FullOrder(
-                orders.get(id).orElseThrow(),
-                lines.entries(Prefix.of(LineId.class, id), Span.all())
+                order,
+                lines.entries(Prefix.of(LineId.class, order.id()), Span.all())
                         .map(Map.Entry::getValue)
                         .toList());
     }
@@ -190,7 +192,6 @@ final class Wholesaler implements OrderEntry {
         Order order = full.order();
         orders.put(order.id(), order);
         full.lines().forEach(line -> lines.put(line.id(), line));
-        ordersByCustomer.add(new CustomersOrder(order.customerId(), order.id().number()));
         if (order.carrier().isEmpty()) {
             openOrders.add(order.id());
         }
@@ -219,7 +220,6 @@ final class Wholesaler implements OrderEntry {
         for (Customer customer : some) {
             CustomerId id = customer.id();
             customers.put(id, customer);
-            customersByName.add(new Name(id.district(), customer.last(), customer.first(), id.number()));
             payments.add(new Payment(
                     id, id.district(), agreed.time(), customer.account().paid(), "initial"));
         }

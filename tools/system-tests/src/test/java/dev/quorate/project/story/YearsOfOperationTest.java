@@ -220,8 +220,9 @@ class YearsOfOperationTest {
         makeCards("again");
         Set<String> fingerprints = new TreeSet<>();
         for (Machine party : parties) {
-            String trust =
-                    Files.exists(party.disk.resolve("home")) ? "--from home" : "--backup-fingerprint " + backedUp;
+            String trust = Files.exists(party.disk.resolve("home"))
+                    ? "--from home"
+                    : "--revive-revoked-keys --backup-fingerprint " + backedUp;
             fingerprints.add(fingerprintIn(
                     party.run("restore again from-cedar.backup from-douglas.backup " + trust + " --cards " + CARDS)));
         }

@@ -13,14 +13,15 @@ import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
 import dev.quorate.gateway.api.Watchable;
-import dev.quorate.operator.json.Json;
-import dev.quorate.operator.json.Mapping;
-import dev.quorate.operator.json.Mappings;
-import dev.quorate.operator.json.Mistake;
 import dev.quorate.objects.Entries;
 import dev.quorate.objects.Watch;
 import dev.quorate.operator.cli.JsonText;
 import dev.quorate.operator.inspect.ProblemKind;
+import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.JsonType;
+import dev.quorate.operator.json.Mapping;
+import dev.quorate.operator.json.Mappings;
+import dev.quorate.operator.json.Mistake;
 import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KvClient;
 import dev.quorate.sample.kv.KvResult;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -53,6 +55,7 @@ import tools.jackson.databind.JsonNode;
  */
 record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fromBytes) implements Watchable<T, T> {
     /** What a scan returns. */
+    @NullMarked
     record Page<T>(List<Entry<T, T>> entries, boolean more) {}
 
     private static final KvApi<String> TEXT = new KvApi<>(String.class, KvApi::encode, KvApi::decode);
@@ -93,7 +96,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
             Object value = returned instanceof Optional<?> optional ? optional.orElse(null) : returned;
             Type plain = value == null ? type : value.getClass();
             Mapping mapping = new Mappings()
-                    .object(Map.of("result", value instanceof Page ? Mappings.generic(Page.class, type) : plain));
+                    .object(Map.of("result", value instanceof Page ? JsonType.generic(Page.class, type) : plain));
             json = Json.write(out -> mapping.write(new Object[] {value}, out));
         } catch (Problem problem) {
             json = problem.toJson();
@@ -102,7 +105,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     }
 
     private boolean shows(JsonNode answer, ProvenRange proven) {
-        Mapping mapping = new Mappings().of(Mappings.generic(Proof.class, type, type));
+        Mapping mapping = new Mappings().of(JsonType.generic(Proof.class, type, type));
         try {
             Proof<T, T> expected = shown(proven, answer.path("proof").asString(""));
             return answer.equals(Json.read(Json.write(out -> mapping.write(expected, out))));
@@ -135,7 +138,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     }
 
     private Api api(String name) {
-        Type optional = Mappings.generic(Optional.class, type);
+        Type optional = JsonType.generic(Optional.class, type);
         List<Api.Call> calls = List.of(
                 call(
                         "put",
@@ -160,7 +163,7 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
                         "scan",
                         true,
                         members(List.of("from", "to", "limit"), type, optional, int.class),
-                        Mappings.generic(Page.class, type),
+                        JsonType.generic(Page.class, type),
                         a -> new KvOperation.Scan(bytes(a[0]), optionalBytes(a[1]), (Integer) a[2])),
                 call("size", true, Map.of(), long.class, a -> new KvOperation.Size()));
         return new Api(name, calls, Map.of("entries", this));
@@ -192,9 +195,6 @@ record KvApi<T>(Class<T> type, Function<T, Bytes> toBytes, Function<Bytes, T> fr
     }
 
     private Bytes bytes(Object value) {
-        if (value == null) {
-            throw new Mistake("Give a key or a value, not null");
-        }
         return toBytes.apply(type.cast(value));
     }
 

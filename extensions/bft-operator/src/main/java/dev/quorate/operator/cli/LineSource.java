@@ -1,10 +1,7 @@
-package dev.quorate.operator.inspect;
+package dev.quorate.operator.cli;
 
 import dev.quorate.crypto.files.TextFiles;
 import dev.quorate.crypto.files.UserFiles;
-import dev.quorate.operator.cli.CliException;
-import dev.quorate.operator.cli.Pipes;
-import dev.quorate.operator.cli.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -13,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The lines of an untrusted text file, without the blank ones. */
-final class LineSource {
+public final class LineSource {
     /** An entry's size depends on the cluster's limits, so the heap is the bound. */
     private static final int MAX_LINE_CHARS = UserFiles.HEAP_SHARE_BYTES;
 
@@ -24,30 +21,35 @@ final class LineSource {
     private int limit;
     private long lineNumber;
 
-    LineSource(Path path, InputStream stream) {
+    public LineSource(Path path, InputStream stream) {
         this.path = path;
         this.in = TextFiles.reader(stream);
     }
 
-    /** Opens an export that a user has named. */
-    static InputStream open(Path file) throws IOException {
+    /** Opens a file that a user has named. */
+    public static InputStream open(Path file) throws IOException {
         requireFile(file);
         return Pipes.open(file);
     }
 
-    static void requireFile(Path file) {
+    public static void requireFile(Path file) {
         if (Files.isDirectory(file) || (!Pipes.isStandard(file) && Files.notExists(file))) {
             throw CliException.mistake(Text.quote(file) + " is not a file; check the order of the arguments");
         }
     }
 
     /** Empty at the end. */
-    String next() throws IOException {
+    public String next() throws IOException {
         String line = "";
         while (line.isEmpty() && limit >= 0) {
             line = readLine().strip();
         }
         return line;
+    }
+
+    /** That of the line that {@link #next} has returned last, from 1. */
+    public long lineNumber() {
+        return lineNumber;
     }
 
     private String readLine() throws IOException {
@@ -75,7 +77,7 @@ final class LineSource {
         return line.toString();
     }
 
-    CliException refused(String why) {
+    public CliException refused(String why) {
         return CliException.mistake(Text.quote(path) + ", line " + lineNumber + ": " + why);
     }
 }

@@ -1,0 +1,80 @@
+package dev.quorate.operator.data;
+
+import dev.quorate.crypto.Digest;
+import dev.quorate.operator.cli.CliException;
+import dev.quorate.operator.cli.LineSource;
+import dev.quorate.operator.cli.Pipes;
+import dev.quorate.operator.cli.Text;
+import dev.quorate.operator.json.Json;
+import dev.quorate.operator.json.Mapping;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/** A file of JSON Lines as the rows of a load. A row's number is that of its line, so an empty line gives null. */
+final class RowFile implements Iterator<Object>, Closeable {
+    private final InputStream stream;
+    private final LineSource lines;
+    private final Mapping mapping;
+    private Digest digest = Digest.sha256(new byte[0]);
+    private String line;
+    private long number;
+    private long rows;
+
+    RowFile(Path path, Mapping mapping) throws IOException {
+        if (Pipes.isStandard(path) || Pipes.isPipe(path)) {
+            throw CliException.mistake("a load reads its rows again to resume, so save them in a file first");
+        }
+        this.mapping = mapping;
+        this.stream = LineSource.open(path);
+        this.lines = new LineSource(path, stream);
+    }
+
+    @Override
+    public boolean hasNext() {
+        try {
+            line = line == null ? lines.next() : line;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return !line.isEmpty();
+    }
+
+    @Override
+    public Object next() {
+        if (!hasNext()) {
+            throw new NoSuchElementException();
+        } else if (++number < lines.lineNumber()) {
+            return null;
+        }
+        String text = line;
+        line = null;
+        rows++;
+        digest = Digest.sha256(digest.toArray(), (number + " " + text).getBytes(StandardCharsets.UTF_8));
+        try {
+            return mapping.read(Json.read(text));
+        } catch (IllegalArgumentException e) {
+            throw lines.refused(Text.escape(String.valueOf(e.getMessage()).replace("in line 1, column", "in column")));
+        }
+    }
+
+    /** How many it has given. */
+    long rows() {
+        return rows;
+    }
+
+    /** Of the lines that it has given. */
+    String digest() {
+        return digest.toBytes().toHex();
+    }
+
+    @Override
+    public void close() throws IOException {
+        stream.close();
+    }
+}

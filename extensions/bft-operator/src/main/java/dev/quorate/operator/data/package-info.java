@@ -1,0 +1,2 @@
+/** Commands that look at and call a service of replicated objects. */
+package dev.quorate.operator.data;
