@@ -93,6 +93,8 @@ class ServiceMetersTest {
                                     .gauge()
                                     .value()
                             == 0.6);
+            assertThat(meters.get("quorate.call").tag("method", "").timer().count())
+                    .isEqualTo(6);
             assertThat(meters.get("quorate.timers.paused").gauge().value()).isOne();
             assertThat(lines)
                     .filteredOn(line -> line.startsWith("A quota is filling up"))

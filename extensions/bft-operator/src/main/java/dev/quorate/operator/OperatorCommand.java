@@ -168,7 +168,7 @@ public final class OperatorCommand extends RootCommand {
     }
 
     private static CommandLine configured(CommandLine program) {
-        CommandGroups.in(program, CommandGroups.OF_OPERATORS);
+        CommandGroups.in(program, CommandGroups.WITH_SERVICE);
         // The name of a directory may begin with @.
         return OneLineErrors.in(program.setExpandAtFiles(false));
     }
@@ -202,7 +202,7 @@ public final class OperatorCommand extends RootCommand {
         for (Class<?> command : commands()) {
             offer(program, command, factory);
         }
-        return CommandGroups.in(program, CommandGroups.OF_OPERATORS);
+        return CommandGroups.in(program, CommandGroups.WITH_SERVICE);
     }
 
     /** Adds a command unless the program has its own of that name. */

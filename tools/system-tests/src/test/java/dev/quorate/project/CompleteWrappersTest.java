@@ -29,6 +29,7 @@ class CompleteWrappersTest {
             "ClientView inherits BftClient.(invoke|read)WithReceipt",
             // These use another instance for a part of their work, and do not stand in for it.
             "IsolatedUsigProvider inherits UsigProvider.(initAll|changeableSettings|enrolment|remove)",
+            "StoredIndex inherits Selectable.*",
             "OfflineUsigs inherits UsigProvider.*",
             "BadRelay.* inherits Behaviour.*",
             "OldUsig inherits Behaviour.(delayNanos|hear)");

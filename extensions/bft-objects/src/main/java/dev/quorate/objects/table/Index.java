@@ -123,8 +123,11 @@ public final class Index<S, K, V> {
 
     /** The key in the map of an entry's row. */
     private Bytes rowKeyOf(StateMap.Entry entry) {
-        return table.layout()
-                .inMap(entry.key().last(entry.value().unsafeBuffer().getShort()).toArray());
+        return table.layout().inMap(entry.key().last(rowKeyLength(entry)).toArray());
+    }
+
+    private static int rowKeyLength(StateMap.Entry entry) {
+        return entry.value().unsafeBuffer().getShort();
     }
 
     /** The row that has taken a search key of a unique index. */
@@ -139,9 +142,9 @@ public final class Index<S, K, V> {
     /** The row of an entry; empty if the function no longer gives that entry for it. */
     Optional<Scan.Row<V>> matchingRow(StateMap.Entry entry) {
         Bytes at = rowKeyOf(entry);
-        return table.getAt(at)
-                .filter(row -> searchKeyOf(row).map(key -> entryKey(key, at)).equals(Optional.of(entry.key())))
-                .map(row -> new Scan.Row<>(at, row));
+        Optional<Bytes> searchKey =
+                Optional.of(Bytes.wrap(entry.key().unsafeArray(), 0, entry.key().length() - rowKeyLength(entry)));
+        return table.getAt(at).filter(row -> searchKeyOf(row).equals(searchKey)).map(row -> new Scan.Row<>(at, row));
     }
 
     // --- queries

@@ -3,6 +3,7 @@ package dev.quorate.operator.cli;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -20,7 +21,6 @@ public final class CommandGroups {
     /** The everyday tasks come first. */
     public static final List<Group> OF_OPERATORS = List.of(
             new Group("Run and monitor a cluster", "init", "replica", "gateway", "status", "top", "dash", "may-stop"),
-            new Group("Look at and call the service", "get", "scan", "call", "load"),
             new Group(
                     "Back up and repair",
                     "backup",
@@ -44,6 +44,12 @@ public final class CommandGroups {
                     "apply"),
             new Group("Create a cluster with other parties", "card", "found", "fingerprint", "join", "usig"),
             new Group("Audit", "check-receipt", "check-proof", "export-journal", "redact-journal", "check-journal"));
+
+    /** For a program with a service. */
+    public static final List<Group> WITH_SERVICE = Stream.concat(
+                    Stream.of(new Group("Look at and call the service", "get", "scan", "call", "load")),
+                    OF_OPERATORS.stream())
+            .toList();
 
     private CommandGroups() {}
 
