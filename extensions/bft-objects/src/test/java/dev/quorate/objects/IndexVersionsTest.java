@@ -5,10 +5,12 @@ import static dev.quorate.objects.Register.ids;
 import static dev.quorate.objects.Register.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.Limit;
 import dev.quorate.core.SnapshotReader;
 import dev.quorate.core.SnapshotWriter;
+import dev.quorate.core.StateMap;
 import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.Register.Block;
@@ -20,9 +22,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -68,6 +72,27 @@ class IndexVersionsTest {
     static final class Ending extends Register.Plain {
         @UntilVersion(1)
         private final StoredIndex<String, Long, Block> index = blocks.indexBy(Block::account);
+
+        @Override
+        public List<Long> find(String key) {
+            return ids(index.equalTo(key));
+        }
+    }
+
+    /** Marked to end, with a function that differs for every row. */
+    static final class EndingAndChanged extends Register.Plain {
+        @UntilVersion(1)
+        private final StoredIndex<String, Long, Block> index = blocks.indexBy(block -> block.account() + "!");
+
+        @Override
+        public List<Long> find(String key) {
+            return ids(index.equalTo(key));
+        }
+    }
+
+    static final class Partial extends Register.Plain {
+        private final StoredIndex<String, Long, Block> index =
+                blocks.indexBy(block -> block.day() == 7 ? null : block.account());
 
         @Override
         public List<Long> find(String key) {
@@ -121,8 +146,7 @@ class IndexVersionsTest {
         deploy(Added::new);
         assertThatThrownBy(() -> register.find("a")).hasMessageContaining("does not exist in this service version");
         raise();
-        assertThatThrownBy(() -> register.find("a"))
-                .hasMessageContaining("Register.index is being filled: 1 of about 100 rows");
+        assertThatThrownBy(() -> register.find("a")).hasMessageContaining("Register.index is being filled: 1 %");
 
         Random random = new Random(1);
         Map<Long, String> model = new TreeMap<>();
@@ -167,7 +191,7 @@ class IndexVersionsTest {
         raise();
         finishSteps();
 
-        assertThat(state().progress()).isEqualTo("has stopped after 2 of about 4 rows, at two rows with one key");
+        assertThat(state().progress()).isEqualTo("has stopped after 50 %, at two rows with one key");
         assertThat(state().obstacles()).as("for a client that takes no backups").containsOnly(Bytes.EMPTY);
         assertThatThrownBy(() -> register.find("y")).hasMessageContaining("two rows with one key");
 
@@ -226,6 +250,7 @@ class IndexVersionsTest {
         raise();
         assertThatThrownBy(() -> register.find("a")).hasMessageContaining("does not exist");
         assertThatThrownBy(() -> deploy(Register.Indexed::new)).hasMessageContaining("contradicts its marks");
+        assertThatThrownBy(() -> deploy(Register.Plain::new)).hasMessageContaining("run the earlier code until");
 
         finishSteps();
         deploy(Register.Plain::new);
@@ -245,5 +270,105 @@ class IndexVersionsTest {
                 .hasMessageContaining("lacks the index");
         assertThatThrownBy(() -> ObjectService.of(Register.class, Ending::new).newestServiceVersion())
                 .hasMessageContaining("could never take effect");
+    }
+
+    @Test
+    void anIndexThatIsMarkedToEndIsCheckedTooUnlessItIsNamedAsOutdated() throws Exception {
+        deploy(Register.Indexed::new);
+        register.addAll(Collections.nCopies(20, block("a", 0)));
+        assertThatThrownBy(() -> deploy(EndingAndChanged::new))
+                .hasMessageContaining("-Dquorate.outdatedIndexes=Register.index");
+
+        System.setProperty("quorate.outdatedIndexes", "Register.index");
+        try {
+            deploy(EndingAndChanged::new);
+        } finally {
+            System.clearProperty("quorate.outdatedIndexes");
+        }
+        raise();
+        finishSteps();
+        deploy(Register.Plain::new);
+    }
+
+    @Test
+    void oneDistantKeyDoesNotBlindTheSample() throws Exception {
+        deploy(Partial::new);
+        register.addAll(Collections.nCopies(1100, block("a", 0)));
+        register.addAll(Collections.nCopies(3000, block("b", 7)));
+        register.addAll(Collections.nCopies(20, block("a", 0)));
+        register.put(Long.MAX_VALUE, block("a", 0));
+
+        assertThatThrownBy(() -> deploy(Register.Indexed::new)).hasMessageContaining("its function has changed");
+    }
+
+    @Test
+    void aClientThatTakesNoBackupsLearnsNoCountOfRows() throws Exception {
+        deploy(Added::new);
+        register.addAll(Collections.nCopies(137, block("a", 0)));
+        raise();
+
+        assertThat(state().rows()).isEqualTo(100);
+    }
+
+    public interface Words {
+        void put(String key, String value);
+
+        @ReadOnly
+        List<String> pages(boolean byIndex);
+    }
+
+    static final class Dictionary implements Words {
+        private final StoredMap<String, String> words = new StoredMap<>();
+
+        @SinceVersion(1)
+        private final StoredIndex<String, String, String> index =
+                words.indexBy(value -> value.isEmpty() ? null : value);
+
+        @Override
+        public void put(String key, String value) {
+            words.put(key, value);
+        }
+
+        @Override
+        public List<String> pages(boolean byIndex) {
+            List<String> all = new ArrayList<>();
+            Optional<String> cursor = Optional.empty();
+            do {
+                Selection.Page<String> page =
+                        (byIndex ? index : words).select(Span.all()).page(cursor, 1);
+                all.addAll(page.rows());
+                cursor = page.next();
+            } while (cursor.isPresent());
+            return all;
+        }
+    }
+
+    @Test
+    void theLongestKeysAreFilledAndPaged() throws Exception {
+        ObjectService own = ObjectService.of(Words.class, Dictionary::new).serviceVersions(0, 1);
+        LocalClient local = LocalClient.of(new ForwardingService(own) {
+            @Override
+            public int newestServiceVersion() {
+                return version;
+            }
+        });
+        Words words = ObjectClient.of(Words.class, local);
+        int length = StateMap.MAX_KEY_BYTES;
+        for (; ; length--) {
+            String key = "z".repeat(length);
+            if (catchThrowable(() -> words.put(key, "")) == null) {
+                break;
+            }
+        }
+        words.put("y".repeat(length), "");
+        words.put("a".repeat(length - 2), "v");
+        words.put("b".repeat(length - 2), "v");
+        own.migrateToVersion(++version);
+        for (int step = 0; step < 10; step++) {
+            local.advance(Duration.ofMillis(1));
+        }
+
+        assertThat(words.pages(false)).hasSize(4);
+        assertThat(words.pages(true)).hasSize(2);
     }
 }

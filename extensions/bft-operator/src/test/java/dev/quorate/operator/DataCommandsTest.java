@@ -177,9 +177,8 @@ class DataCommandsTest {
         Patience.eventually()
                 .untilAsserted(() -> assertThat(run(0, "status"))
                         .contains(
-                                "the index Shelves.byIsbn has stopped after 2 of about 3 rows",
-                                "room=attic, shelf=1",
-                                "room=hall, shelf=1"));
+                                "the index Shelves.byIsbn has stopped after 66 %",
+                                "room=attic, shelf=1", "room=hall, shelf=1"));
         assertThat(run(0, "status", "--client", 1))
                 .contains("two rows with one key")
                 .doesNotContain("attic");
@@ -216,7 +215,7 @@ class DataCommandsTest {
         try (LocalClient client = LocalClient.open(backup, Shelves.service())) {
             Shelves shelves = ObjectClient.of(Shelves.class, client);
             assertThat(shelves.countIn("attic")).isEqualTo(2);
-            assertThatThrownBy(() -> shelves.find("b")).hasMessageContaining("has stopped after 2 of about 3 rows");
+            assertThatThrownBy(() -> shelves.find("b")).hasMessageContaining("has stopped after 66 %");
 
             shelves.remove(new Place("attic", 1));
             client.advance(Duration.ofSeconds(1));

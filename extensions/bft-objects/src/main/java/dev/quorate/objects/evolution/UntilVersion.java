@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Ends a {@code StoredIndex}. From this service version on, its queries are refused, no write updates it, and it erases itself in steps. The
- * field can be deleted once {@code status} no longer mentions it.
+ * field can be deleted once {@code status} no longer mentions it, and each replica has written a checkpoint since.
  *
  * @since 3.0
  */

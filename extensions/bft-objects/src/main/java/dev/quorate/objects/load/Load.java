@@ -39,6 +39,10 @@ import java.util.function.Supplier;
 public final class Load {
     private static final int IN_FLIGHT = 4;
     private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    /** An idempotency key adds less to a call. */
+    private static final int KEY_BYTES = 64;
+
     private static final Duration PAUSE_BEFORE_RETRY = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -70,7 +74,9 @@ public final class Load {
     private ProgressFile file;
     private int inFlight;
     private long lastEndedSerial;
-    private long lastEndedNanos = System.nanoTime();
+
+    /** By the wall clock, which also runs while this machine sleeps and outcomes expire. */
+    private Instant lastEnded = Instant.now();
 
     /** What ends the run once the batches in flight have ended. */
     private Optional<Exception> stop = Optional.empty();
@@ -149,7 +155,7 @@ public final class Load {
         lastEndedSerial = ++file.lastSerial;
         file.write();
         try {
-            persistently(() -> send(lastEndedSerial, List.of()));
+            persistently(() -> send(lastEndedSerial, encode(List.of())));
         } catch (InvocationException e) {
             if (e.reason() != InvocationException.Reason.SERVICE_FAILED) { // A method need not expect an empty list.
                 throw e;
@@ -175,25 +181,36 @@ public final class Load {
     }
 
     private void begin(Batch batch) throws IOException {
+        byte[] call;
+        try {
+            call = encode(batch.presentRows());
+        } catch (RuntimeException e) {
+            if (batch.isRepeated) {
+                stop = Optional.of(e); // An earlier run has sent it, with other code or limits.
+            } else {
+                onRefused(batch, e);
+            }
+            return;
+        }
         if (batch.serial == 0) {
             batch.serial = ++file.lastSerial;
             batch.witness = lastEndedSerial;
             file.write();
         }
         batch.sentNanos = System.nanoTime();
-        try {
-            var _ = send(batch.serial, batch.presentRows())
-                    .whenComplete((answer, failure) -> ended.add(new Ended(batch, answer, failure)));
-        } catch (RuntimeException e) {
-            ended.add(new Ended(batch, null, e)); // It cannot be encoded, or is too large.
-        }
+        var _ = send(batch.serial, call)
+                .whenComplete((answer, failure) -> ended.add(new Ended(batch, answer, failure)));
         inFlight++;
     }
 
-    private CompletableFuture<byte[]> send(long serial, List<Object> rows) {
-        return file.keyOf(serial)
-                .on(client)
-                .invoke(RemoteMethod.through(client, () -> settings.method().encode(new Object[] {rows})));
+    private byte[] encode(List<Object> rows) {
+        byte[] call = RemoteMethod.through(client, () -> settings.method().encode(new Object[] {rows}));
+        limits.requireOperationFits(call.length + KEY_BYTES);
+        return call;
+    }
+
+    private CompletableFuture<byte[]> send(long serial, byte[] call) {
+        return file.keyOf(serial).on(client).invoke(call);
     }
 
     private void onEnded(Ended end) throws IOException, InterruptedException {
@@ -225,7 +242,7 @@ public final class Load {
         InvocationException.Reason reason =
                 failure instanceof InvocationException e ? e.reason() : InvocationException.Reason.REFUSED;
         if (reason == InvocationException.Reason.RESULT_TOO_LARGE) {
-            onLoaded(batch);
+            onTooLarge(batch, failure);
         } else if (batch.isRepeated
                 || (reason != InvocationException.Reason.REFUSED && reason != InvocationException.Reason.SERVICE_FAILED)
                 || (failure instanceof InvocationException e && CallKey.isOverQuota(e))) {
@@ -238,19 +255,34 @@ public final class Load {
     private void settle(Batch batch, CallKey.Outcome outcome) {
         lastEndedSerial = batch.isRepeated ? lastEndedSerial : batch.serial;
         try {
-            if (outcome.kind() != CallKey.Outcome.Kind.TOO_LARGE
-                    && settings.method().hasThrown(outcome.result())) {
+            if (settings.method().hasThrown(outcome.result())) {
                 settings.method().decode(outcome.result());
             }
         } catch (Exception e) {
-            onRefused(batch, e);
+            if (outcome.kind() == CallKey.Outcome.Kind.TOO_LARGE) {
+                onTooLarge(batch, e);
+            } else {
+                onRefused(batch, e);
+            }
             return;
         }
         onLoaded(batch);
     }
 
+    /** The reason of a refusal may be too large, too. With a budget, it is the only reply that can be. */
+    private void onTooLarge(Batch batch, Exception failure) {
+        boolean hasBudget =
+                clusterOf(client).map(CallRules::of).orElse(CallRules.newest()).hasBudget();
+        if (hasBudget || settings.method().resultType() == void.class) {
+            onRefused(batch, failure);
+        } else {
+            stop = Optional.of(new IOException(
+                    "the reply for " + batch + " is too large to tell whether they arrived. Load with a void method"));
+        }
+    }
+
     private void onLoaded(Batch batch) {
-        lastEndedNanos = System.nanoTime();
+        lastEnded = Instant.now();
         file.open.remove(batch);
         file.loaded += batch.presentRows().size();
         progress.accept(file.loaded);
@@ -258,7 +290,7 @@ public final class Load {
 
     /** No attempt has had an effect, and none will. */
     private void onRefused(Batch batch, Exception cause) {
-        lastEndedNanos = System.nanoTime();
+        lastEnded = Instant.now();
         batch.serial = 0;
         batch.isRepeated = false;
         if (batch.presentRows().isEmpty()) {
@@ -306,6 +338,6 @@ public final class Load {
     /** Pauses, and returns whether to try again. */
     private boolean pausesForRetry() throws InterruptedException {
         Thread.sleep(PAUSE_BEFORE_RETRY);
-        return System.nanoTime() - lastEndedNanos < PATIENCE.toNanos();
+        return Instant.now().isBefore(lastEnded.plus(PATIENCE));
     }
 }

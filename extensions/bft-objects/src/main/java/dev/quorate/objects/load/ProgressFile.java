@@ -103,7 +103,10 @@ final class ProgressFile implements Closeable {
                 open.add(batch);
             }
         } catch (RuntimeException e) {
-            throw new IOException(path + " is damaged, or no record of a load: restore it, or choose another file", e);
+            throw new IOException(
+                    path
+                            + " is damaged, or no record of a load: find out which rows have arrived, and load the others with another file",
+                    e);
         }
     }
 

@@ -68,7 +68,7 @@ public final class Index<S, K, V> {
                 throw new UnfitException(neverFilled());
             }
             isStored = stored.isPresent();
-            state = stored.map(IndexState::decode).orElseGet(() -> IndexState.of(Phase.COMPLETE, declaration));
+            state = stored.map(IndexState::decode).orElseGet(() -> IndexState.of(Phase.COMPLETE, declaration, 0));
         }
         return state;
     }
@@ -122,7 +122,7 @@ public final class Index<S, K, V> {
     }
 
     /** The key in the map of an entry's row. */
-    private Bytes rowKeyOf(StateMap.Entry entry) {
+    Bytes rowKeyOf(StateMap.Entry entry) {
         return table.layout().inMap(entry.key().last(rowKeyLength(entry)).toArray());
     }
 

@@ -4,25 +4,39 @@ import dev.quorate.core.KeyRange;
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import java.math.BigInteger;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /** Compares an index with its function when a state is restored: wholly if it is small, and otherwise at places throughout its keys. */
 record IndexSample<V>(Index<?, ?, V> index) {
-    private static final int PLACES = 64;
-    private static final int ENTRIES_AT_EACH = 16;
+    private static final int FIRST_ENTRIES = 1024;
+    private static final int PLACES = 128;
+    private static final int ENTRIES_AT_EACH = 8;
 
-    /** Whether every sampled row has its entry, and every sampled entry its row. */
+    /** Whether every sampled row has its entry, and every sampled entry its row. A row that cannot be read fails its calls anyway. */
     boolean matches() {
         try {
-            return sampleOf(index.table.layout()).allMatch(this::hasEntry)
-                    && sampleOf(index.layout)
-                            .allMatch(entry -> index.matchingRow(entry).isPresent());
+            return sampleOf(index.table.layout()).stream().allMatch(row -> !isReadable(row.key()) || hasEntry(row))
+                    && sampleOf(index.layout).stream()
+                            .allMatch(entry -> !isReadable(index.rowKeyOf(entry))
+                                    || index.matchingRow(entry).isPresent());
         } catch (RuntimeException | AssertionError e) {
             return false; // The function that wrote the entries did not fail.
+        }
+    }
+
+    private boolean isReadable(Bytes at) {
+        try {
+            var _ = index.table.getAt(at);
+            return true;
+        } catch (IllegalStateException e) {
+            return false;
         }
     }
 
@@ -34,30 +48,48 @@ record IndexSample<V>(Index<?, ?, V> index) {
                         .orElse(true);
     }
 
-    private Stream<StateMap.Entry> sampleOf(Layout<?, ?> layout) {
+    /** Halves the unread ranges in turn. Each is first narrowed to its entries, so that gaps between keys take no places. */
+    private List<StateMap.Entry> sampleOf(Layout<?, ?> layout) {
+        List<StateMap.Entry> sample = new ArrayList<>();
+        Deque<KeyRange> unread = new ArrayDeque<>();
         KeyRange all = layout.range(Bytes.EMPTY);
-        List<StateMap.Entry> first = take(index.map().range(all.from(), all.to()), PLACES * ENTRIES_AT_EACH);
-        if (first.size() < PLACES * ENTRIES_AT_EACH) {
-            return first.stream();
+        read(all.from(), all.to(), FIRST_ENTRIES, sample, unread);
+        for (int places = 0; places < PLACES && !unread.isEmpty(); ) {
+            KeyRange range = unread.remove();
+            List<StateMap.Entry> first = take(index.map().range(range.from(), range.to()), 1);
+            if (!first.isEmpty()) {
+                Bytes low = first.getFirst().key();
+                Bytes high = take(index.map().descending(range.from(), range.to()), 1)
+                        .getFirst()
+                        .key();
+                Bytes middle = Collections.min(List.of(middleOf(low, high), high));
+                if (low.compareTo(middle) < 0) {
+                    unread.add(new KeyRange(low, Optional.of(middle)));
+                }
+                read(middle, range.to(), ENTRIES_AT_EACH, sample, unread);
+                places++;
+            }
         }
-        List<StateMap.Entry> last = take(index.map().descending(all.from(), all.to()), ENTRIES_AT_EACH);
-        Stream<StateMap.Entry> middle = placesBetween(
-                        first.getLast().key(), last.getFirst().key())
-                .flatMap(place -> take(index.map().range(place, all.to()), ENTRIES_AT_EACH).stream());
-        return Stream.concat(Stream.concat(first.stream(), last.stream()), middle);
+        return sample;
+    }
+
+    private void read(Bytes from, Optional<Bytes> to, int most, List<StateMap.Entry> sample, Deque<KeyRange> unread) {
+        List<StateMap.Entry> found = take(index.map().range(from, to), most + 1);
+        sample.addAll(found.subList(0, Math.min(most, found.size())));
+        if (found.size() > most) {
+            unread.add(new KeyRange(found.getLast().key(), to));
+        }
     }
 
     private static List<StateMap.Entry> take(Iterable<StateMap.Entry> range, int most) {
         return StreamSupport.stream(range.spliterator(), false).limit(most).toList();
     }
 
-    /** Evenly spaced, if keys are read as numbers. Both begin with the same byte, which is positive. */
-    private static Stream<Bytes> placesBetween(Bytes low, Bytes high) {
+    /** Reads the keys as numbers. Both begin with the same byte, which is positive. */
+    private static Bytes middleOf(Bytes low, Bytes high) {
         int length = Math.max(low.length(), high.length());
-        BigInteger from = new BigInteger(Arrays.copyOf(low.unsafeArray(), length));
-        BigInteger width = new BigInteger(Arrays.copyOf(high.unsafeArray(), length)).subtract(from);
-        return LongStream.range(1, PLACES)
-                .mapToObj(place -> width.multiply(BigInteger.valueOf(place)).divide(BigInteger.valueOf(PLACES)))
-                .map(offset -> Bytes.wrap(from.add(offset).toByteArray()));
+        BigInteger sum = new BigInteger(Arrays.copyOf(low.unsafeArray(), length))
+                .add(new BigInteger(Arrays.copyOf(high.unsafeArray(), length)));
+        return Bytes.wrap(sum.shiftRight(1).toByteArray());
     }
 }

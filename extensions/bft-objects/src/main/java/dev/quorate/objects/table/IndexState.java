@@ -13,7 +13,7 @@ import java.util.List;
  * How far an index has got, as the map stores it. An index has a state from its map's first row on, until it has been erased.
  *
  * @param done how many rows the backfill has passed, or how many entries have been erased
- * @param rows how many rows the map had when the backfill began
+ * @param rows how many rows the map had when the steps began
  * @param next the first of the map's keys that the backfill has yet to index. Until then, writes leave them to it
  * @param end where those keys end
  * @param obstacles the map's keys at which the backfill has stopped: two that share a unique key, or one that cannot be indexed
@@ -27,8 +27,8 @@ public record IndexState(
         ERASING
     }
 
-    static IndexState of(Phase phase, String declaration) {
-        return new IndexState(phase, declaration, 0, 0, Bytes.EMPTY, Bytes.EMPTY, List.of());
+    static IndexState of(Phase phase, String declaration, long rows) {
+        return new IndexState(phase, declaration, 0, rows, Bytes.EMPTY, Bytes.EMPTY, List.of());
     }
 
     IndexState at(long passed, Bytes first, List<Bytes> stoppedAt) {
@@ -44,28 +44,31 @@ public record IndexState(
         return at.compareTo(next) < 0 || at.compareTo(end) >= 0;
     }
 
-    /** Shows nothing of the map's keys. */
-    IndexState withoutKeys() {
+    /** Shows neither the map's keys nor its size. */
+    IndexState forAnyone() {
         return new IndexState(
                 phase,
                 declaration,
-                done,
-                rows,
+                percent(),
+                100,
                 Bytes.EMPTY,
                 Bytes.EMPTY,
                 Collections.nCopies(obstacles.size(), Bytes.EMPTY));
     }
 
+    private long percent() {
+        return Math.min(99, 100 * done / Math.max(1, rows));
+    }
+
     /** For people. It is part of refusals, so it must not change. */
     public String progress() {
-        String indexed = done + " of about " + Math.max(done, rows) + " rows";
         return switch (phase) {
             case COMPLETE -> "is complete";
-            case ERASING -> "is being erased: " + done + " entries are gone";
+            case ERASING -> "is being erased: " + percent() + " %";
             case FILLING ->
                 obstacles.isEmpty()
-                        ? "is being filled: " + indexed
-                        : "has stopped after " + indexed + ", at "
+                        ? "is being filled: " + percent() + " %"
+                        : "has stopped after " + percent() + " %, at "
                                 + (obstacles.size() == 1
                                         ? "a row for which its function fails"
                                         : "two rows with one key");

@@ -34,7 +34,7 @@ public record IndexSteps<V>(Index<?, ?, V> index) {
                     Layout.successor(last),
                     List.of()));
         } else if (stored.isPresent() && !index.existsIn(version)) {
-            proceed(IndexState.of(Phase.ERASING, index.declaration));
+            proceed(IndexState.of(Phase.ERASING, index.declaration, index.table.size()));
         } else if (stored.equals(Optional.of(Phase.FILLING))) {
             proceed(index.state());
         }
@@ -75,7 +75,7 @@ public record IndexSteps<V>(Index<?, ?, V> index) {
             done++;
             bytes += row.value().length();
         }
-        index.store(IndexState.of(Phase.COMPLETE, index.declaration));
+        index.store(IndexState.of(Phase.COMPLETE, index.declaration, 0));
     }
 
     /** Returns the rows that are in the way, if there are any. */

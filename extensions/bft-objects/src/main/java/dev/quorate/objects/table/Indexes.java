@@ -32,6 +32,8 @@ public final class Indexes {
     /** The call that reads the states of all indexes. It stands where a {@link Call} has its id. */
     private static final Bytes READ_STATES = Bytes.wrap("QRTINDEX".getBytes(StandardCharsets.US_ASCII));
 
+    private static final String OUTDATED = "quorate.outdatedIndexes";
+
     /** By their names. Complete before the service starts. */
     private final SortedMap<String, Index<?, ?, ?>> all = new TreeMap<>();
 
@@ -123,7 +125,10 @@ public final class Indexes {
     public void requireSound(StateMap map, int version) {
         for (StateMap.Entry stored : map.withPrefix(Layout.INDEX_STATES)) {
             IndexState state = IndexState.decode(stored.value());
-            if (requireDeclared(state.declaration()).existsIn(version) == (state.phase() == Phase.ERASING)) {
+            if (state.phase() == Phase.ERASING && named(state.name()).isEmpty()) {
+                throw new UnfitException("the last checkpoint still has the index " + state.name()
+                        + ": run the earlier code until status no longer mentions it, and stop it gracefully");
+            } else if (requireDeclared(state.declaration()).existsIn(version) == (state.phase() == Phase.ERASING)) {
                 throw new UnfitException(state.name() + " " + state.progress() + " in service version " + version
                         + ", which contradicts its marks: restore its @SinceVersion and @UntilVersion");
             }
@@ -131,11 +136,18 @@ public final class Indexes {
         for (Index<?, ?, ?> index : all.values()) {
             if (index.existsIn(version)) {
                 var _ = index.state();
-                // An index that is about to end is spared, or a replica could not start with the remedy.
-                if (index.until.isEmpty() && !new IndexSample<>(index).matches()) {
-                    throw new UnfitException(index.outdated());
-                }
+                requireMatch(index);
             }
+        }
+    }
+
+    /** Old and new rows may have different functions by now. Then only an end helps, for which the replicas must run once more. */
+    private static void requireMatch(Index<?, ?, ?> index) {
+        boolean isSpared = index.until.isPresent()
+                && List.of(System.getProperty(OUTDATED, "").split(",")).contains(index.toString());
+        if (!isSpared && !new IndexSample<>(index).matches()) {
+            throw new UnfitException(index.outdated() + ". To run with its wrong entries until it ends, add -D"
+                    + OUTDATED + "=" + index);
         }
     }
 
@@ -143,7 +155,7 @@ public final class Indexes {
 
     /**
      * Answers {@link #readStates}; empty for any other operation. It depends on the map alone, because replicas may have different code.
-     * Only a client that may take backups learns keys.
+     * Only a client that may take backups learns keys and counts.
      */
     public static Optional<byte[]> answer(Operation operation, ServiceMap map) {
         if (!operation.bytes().equals(READ_STATES) || operation.isTimer() || operation.needsReceipt()) {
@@ -154,7 +166,7 @@ public final class Indexes {
         for (StateMap.Entry stored : map.view().withPrefix(Layout.INDEX_STATES)) {
             Bytes shown = showsKeys
                     ? stored.value()
-                    : IndexState.decode(stored.value()).withoutKeys().encode();
+                    : IndexState.decode(stored.value()).forAnyone().encode();
             states.add(new StateMap.Entry(stored.key(), shown));
         }
         return states.isEmpty() ? Optional.empty() : Optional.of(new PageRead.Reply(states, false).encode());

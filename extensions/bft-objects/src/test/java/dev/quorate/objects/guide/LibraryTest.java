@@ -85,6 +85,25 @@ class LibraryTest {
         }
     }
 
+    /** Its helper owns nothing, so it may be transient. */
+    static final class Shelf implements Shelving {
+        record Clerk(StoredSet<Long> ids) {}
+
+        private final StoredSet<Long> ids = new StoredSet<>();
+        private final transient Clerk clerk = new Clerk(ids);
+
+        @Override
+        public void accept(long id) {
+            if (!clerk.ids().add(id)) {
+                throw new IllegalStateException("shelved already");
+            }
+        }
+    }
+
+    public interface Shelving {
+        void accept(long id);
+    }
+
     record Edition(int year, long id) {}
 
     /** Version 0 keeps an index by hand, version 1 also declares one, and version 2 needs only that. */
@@ -186,13 +205,22 @@ class LibraryTest {
                 .hasMessageContaining("maxOperationBytes");
         client.setLimit(Limit.MAX_OPERATION_BYTES, 4 << 20);
         library.addAll(large);
-        assertThat(library.by("a".repeat(1900), Optional.empty()).rows()).hasSize(100);
+        assertThat(library.by("a".repeat(1900), Optional.empty()).rows())
+                .isEqualTo(large.reversed().subList(0, 100));
     }
 
     @Test
     @Tag("long")
     void aHelpersIndexesSurviveRollbacksAndRestores() {
         Simulation simulation = ObjectSimulation.of(Lending.class, Library::new);
+        simulation.requireHolds(2);
+        assertThat(simulation.remarks()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aTransientHelperSurvivesRollbacksAndRestores() {
+        Simulation simulation = ObjectSimulation.of(Shelving.class, Shelf::new);
         simulation.requireHolds(2);
         assertThat(simulation.remarks()).isEmpty();
     }
