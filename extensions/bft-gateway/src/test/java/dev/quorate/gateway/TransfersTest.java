@@ -2,9 +2,9 @@ package dev.quorate.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.operator.json.Json;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.junit.ports.Ports;
+import dev.quorate.operator.json.Json;
 import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.BufferedReader;

@@ -2,8 +2,8 @@ package dev.quorate.gateway.api;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
-import dev.quorate.operator.json.Json;
 import dev.quorate.operator.inspect.ProblemKind;
+import dev.quorate.operator.json.Json;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package dev.quorate.gateway.api;
 
+import dev.quorate.operator.inspect.ProblemKind;
 import dev.quorate.operator.json.Json;
 import dev.quorate.operator.json.Mistake;
-import dev.quorate.operator.inspect.ProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,9 +3,9 @@ package dev.quorate.gateway.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.quorate.core.BftClient;
+import dev.quorate.operator.inspect.ProblemKind;
 import dev.quorate.operator.json.Json;
 import dev.quorate.operator.json.Mappings;
-import dev.quorate.operator.inspect.ProblemKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
