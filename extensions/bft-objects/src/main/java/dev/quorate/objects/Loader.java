@@ -62,7 +62,11 @@ public final class Loader<R> {
         this.progress = progress;
     }
 
-    /** @throws UnfitException unless the method writes, and its only parameter is a {@code List} */
+    /**
+     * Returns a loader that feeds this method.
+     *
+     * @throws UnfitException unless the method writes, and its only parameter is a {@code List}
+     */
     public static <T, R> Loader<R> of(Class<T> type, Adder<T, R> method) {
         List<Method> called = new ArrayList<>();
         try {

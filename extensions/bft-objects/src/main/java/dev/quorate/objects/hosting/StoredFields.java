@@ -66,7 +66,7 @@ final class StoredFields {
     /** A collection belongs to the first part that has it. Any other has been handed it. */
     private static void forEachOwn(List<Part> parts, BiConsumer<Part, Field> action) {
         List<String> mistakes = new ArrayList<>();
-        Map<Object, Part> owners = new IdentityHashMap<>();
+        IdentityHashMap<Object, Part> owners = new IdentityHashMap<>();
         for (Part part : parts) {
             List<Field> helpers = part.helperFields();
             for (Field field : part.fields()) {

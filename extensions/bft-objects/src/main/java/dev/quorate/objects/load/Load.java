@@ -49,7 +49,7 @@ public final class Load {
     /** A request stays valid for a while, so {@link CallKey} allows no retry in this time before an outcome expires. */
     private static final Duration MARGIN = Duration.ofHours(3);
 
-    /** @param skipped hears of each refused row; if it is empty, such a row ends the run */
+    /** {@code skipped} hears of each refused row. If it is empty, such a row ends the run. */
     public record Settings(RemoteMethod method, boolean isOrdered, Optional<Consumer<RefusedRowException>> skipped) {
         public Settings {
             if (method.isReadOnly()
@@ -61,7 +61,7 @@ public final class Load {
     }
 
     /** Either an answer or a failure. */
-    private record Ended(Batch batch, byte[] answer, Throwable failure) {}
+    private record Ended(Batch batch, Bytes answer, Throwable failure) {}
 
     private final BftClient client;
     private final Settings settings;
@@ -199,6 +199,7 @@ public final class Load {
         }
         batch.sentNanos = System.nanoTime();
         var _ = send(batch.serial, call)
+                .thenApply(Bytes::wrap)
                 .whenComplete((answer, failure) -> ended.add(new Ended(batch, answer, failure)));
         inFlight++;
     }
@@ -219,9 +220,7 @@ public final class Load {
         Throwable failure = end.failure() instanceof CompletionException wrapped ? wrapped.getCause() : end.failure();
         if (failure == null) {
             size.onAnswered(batch.count, System.nanoTime() - batch.sentNanos);
-            settle(
-                    batch,
-                    new CallKey.Outcome("", Instant.EPOCH, CallKey.Outcome.Kind.RETURNED, Bytes.wrap(end.answer())));
+            settle(batch, new CallKey.Outcome("", Instant.EPOCH, CallKey.Outcome.Kind.RETURNED, end.answer()));
         } else if (failure instanceof InvocationException e && mayPass(e)) {
             batch.isRepeated = true;
             size.onAnswered(batch.count, Long.MAX_VALUE);

@@ -20,12 +20,14 @@ import java.util.List;
  */
 public record IndexState(
         Phase phase, String declaration, long done, long rows, Bytes next, Bytes end, List<Bytes> obstacles) {
-    /** Stored by its ordinal. */
     public enum Phase {
         COMPLETE,
         FILLING,
         ERASING
     }
+
+    /** A phase is stored as its place in this list. */
+    private static final List<Phase> PHASES = List.of(Phase.COMPLETE, Phase.FILLING, Phase.ERASING);
 
     static IndexState of(Phase phase, String declaration, long rows) {
         return new IndexState(phase, declaration, 0, rows, Bytes.EMPTY, Bytes.EMPTY, List.of());
@@ -77,7 +79,7 @@ public record IndexState(
 
     Bytes encode() {
         return Bytes.wrap(Codec.bytesOf(out -> {
-            out.writeUInt32NoTag(phase.ordinal());
+            out.writeUInt32NoTag(PHASES.indexOf(phase));
             out.writeStringNoTag(declaration);
             out.writeUInt64NoTag(done);
             out.writeUInt64NoTag(rows);
@@ -93,7 +95,7 @@ public record IndexState(
         CodedInputStream in = CodedInputStream.newInstance(stored.unsafeArray());
         try {
             IndexState state = new IndexState(
-                    Phase.values()[in.readUInt32()],
+                    PHASES.get(in.readUInt32()),
                     in.readString(),
                     in.readUInt64(),
                     in.readUInt64(),

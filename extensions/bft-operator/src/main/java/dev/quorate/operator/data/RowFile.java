@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import tools.jackson.databind.JsonNode;
 
 /** A file of JSON Lines as the rows of a load. A row's number is that of its line, so an empty line gives null. */
 final class RowFile implements Iterator<Object>, Closeable {
@@ -56,11 +57,22 @@ final class RowFile implements Iterator<Object>, Closeable {
         line = null;
         rows++;
         digest = Digest.sha256(digest.toArray(), (number + " " + text).getBytes(StandardCharsets.UTF_8));
+        JsonNode row;
         try {
-            return mapping.read(Json.read(text));
+            row = Json.read(text);
         } catch (IllegalArgumentException e) {
-            throw lines.refused(Text.escape(String.valueOf(e.getMessage()).replace("in line 1, column", "in column")));
+            throw refused(e, ". Each line has to hold one whole row, as in JSON Lines");
         }
+        try {
+            return mapping.read(row);
+        } catch (IllegalArgumentException e) {
+            throw refused(e, "");
+        }
+    }
+
+    private CliException refused(IllegalArgumentException cause, String remedy) {
+        return lines.refused(
+                Text.escape(String.valueOf(cause.getMessage()).replace("in line 1, column", "in column")) + remedy);
     }
 
     /** How many it has given. */
