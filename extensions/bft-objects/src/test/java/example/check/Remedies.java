@@ -585,36 +585,6 @@ final class Remedies {
         }
     }
 
-    @Advised("pass it to the helper's constructor, and make this field transient")
-    static final class Helper implements Shop {
-
-        static final class Notes {
-            final StoredValue<String> last = new StoredValue<>();
-        }
-
-        private final Notes notes = new Notes();
-
-        @Override
-        public String call(String text) {
-            notes.last.set("" + text);
-            return "";
-        }
-    }
-
-    static final class HelperMended implements Shop {
-
-        record Notes(StoredValue<String> last) {}
-
-        private final StoredValue<String> last = new StoredValue<>();
-        private final transient Notes notes = new Notes(last);
-
-        @Override
-        public String call(String text) {
-            notes.last.set("" + text);
-            return "";
-        }
-    }
-
     @Advised("make it transient if it is a helper without state, a log or a metric")
     static final class Logging implements Shop {
         private final Logger log = LoggerFactory.getLogger("shop");

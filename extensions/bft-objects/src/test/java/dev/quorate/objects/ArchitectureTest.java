@@ -29,6 +29,7 @@ class ArchitectureTest {
                             "dev.quorate.core.wrapper",
                             "dev.quorate.crypto",
                             "com.google.protobuf",
+                            "org.jspecify.annotations",
                             "org.slf4j",
                             "java..")
                     // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.
@@ -42,6 +43,8 @@ class ArchitectureTest {
                     // All blocking calls treat interrupts alike, and all views amend a fate alike.
                     .or(nameMatching("dev.quorate.core.(runtime.(Blocking|Fates|ClientView)|client.Failures)"))
                     .or(nameMatching("dev.quorate.crypto.(plugin.Plugins|threads.Schedulers)"))
+                    // A load keeps its progress as durably as a replica its files.
+                    .or(nameMatching("dev.quorate.crypto.files.(DurableWrite|TextFiles)"))
                     // An EntryProof has the same text form as the core's proofs.
                     .or(nameMatching("dev.quorate.core.proof.ProofText"))
                     // For LocalClient.open, which reuses the core's replay.

@@ -94,6 +94,33 @@ class HelpersTest {
         assertThat(register.find("a")).containsExactly(1L);
     }
 
+    static final class Lending extends Register.Plain {
+        record Borrower(StoredSet<Long> ids) {}
+
+        private final StoredSet<Long> ids = new StoredSet<>();
+        private final transient Borrower borrower = new Borrower(ids);
+
+        @Override
+        public void put(long id, Block block) {
+            borrower.ids().add(id);
+        }
+
+        @Override
+        public long size() {
+            return ids.size();
+        }
+    }
+
+    @Test
+    void aTransientHelperUsesTheCollectionsThatItIsHanded() {
+        Register register =
+                ObjectClient.of(Register.class, LocalClient.of(ObjectService.of(Register.class, Lending::new)));
+
+        register.put(1, block("a", 0));
+
+        assertThat(register.size()).isOne();
+    }
+
     static final class Counting {
         final StoredSet<Long> seen = new StoredSet<>();
         long count;

@@ -155,24 +155,6 @@ class OrdinaryJavaTest {
                 .isEqualTo(ObjectClient.of(Clock.class, client).time());
     }
 
-    static final class Helper {
-        final StoredMap<Long, Long> deals = new StoredMap<>();
-    }
-
-    static final class WithHelper implements Bank {
-        final Helper helper = new Helper();
-
-        @Override
-        public void pay() {}
-    }
-
-    @Test
-    void aStoredCollectionInAHelperIsRefusedWithTheRemedy() {
-        assertThatThrownBy(() -> ObjectService.of(Bank.class, WithHelper::new))
-                .hasMessageContaining("must be a field of WithHelper")
-                .hasMessageContaining("pass it to the helper's constructor, and make this field transient");
-    }
-
     interface Query {
         @ReadOnly
         long balance() throws Denied;

@@ -230,11 +230,24 @@ final class OutcomeFaults {
                             "rules.keptFor().minusSeconds(1)"),
                     application()),
             new PlantedFault(
+                    Invariant.TRUE_INDEXES,
+                    "a write leaves the old entry of an index",
+                    new Edit("objects/table/Index", "[[old.isPresent()]] && !map()", "false"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_INDEXES,
+                    "a step of a backfill skips a row",
+                    new Edit(
+                            "objects/table/IndexSteps",
+                            "proceed(before.at(done, [[row.key()]], List.of()))",
+                            "Layout.successor(row.key())"),
+                    application()),
+            new PlantedFault(
                     Invariant.TRUE_JOURNAL,
                     "a read needs no right",
                     new Edit(
                             "objects/hosting/JournalRecorder",
-                            "[[!inForce.orElseThrow().isReadableBy(operation.client())]]",
+                            "[[!Applicant.of(operation).passes(inForce.orElseThrow()::isReadableBy)]]",
                             "false"),
                     application()),
             new PlantedFault(
@@ -242,7 +255,7 @@ final class OutcomeFaults {
                     "a timer runs twice in the new service version",
                     new Edit(
                             "objects/hosting/HostedObjects",
-                            "[[]]return Call.NO_RESULT",
+                            "[[]]callHandler(target.timers(key)",
                             "if (timer.serviceVersion() > 0) callHandler(target.timers(key).orElseThrow(), key);"),
                     application(CHANGES, UPGRADES)),
             new PlantedFault(
