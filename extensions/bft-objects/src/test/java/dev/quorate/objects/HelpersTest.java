@@ -121,6 +121,29 @@ class HelpersTest {
         assertThat(register.size()).isOne();
     }
 
+    static final class Hidden extends Register.Plain {
+        private final transient Tags helper = new Tags();
+
+        @Override
+        public void put(long id, Block block) {
+            helper.tags.add(block.account());
+        }
+    }
+
+    static final class Unstored extends Register.Plain {
+        final transient StoredSet<String> tags = new StoredSet<>();
+    }
+
+    @Test
+    void noCollectionIsTransient() {
+        assertThatThrownBy(() -> ObjectService.of(Register.class, Unstored::new))
+                .hasMessageContaining("neither static nor transient");
+        assertThatThrownBy(() -> ObjectClient.of(
+                                Register.class, LocalClient.of(ObjectService.of(Register.class, Hidden::new)))
+                        .put(1, block("a", 0)))
+                .hasMessageContaining("or of a helper that is not transient");
+    }
+
     static final class Counting {
         final StoredSet<Long> seen = new StoredSet<>();
         long count;

@@ -7,6 +7,7 @@ import dev.quorate.objects.Span;
 import dev.quorate.objects.StoredIndex;
 import dev.quorate.objects.StoredMap;
 import dev.quorate.objects.StoredTimers;
+import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.WatchRule;
 import java.time.Instant;
 import java.util.Comparator;
@@ -77,9 +78,13 @@ public interface Ledger {
                         .filter(row -> function.apply(row.getValue()) != null)
                         .sorted(Map.Entry.comparingByValue(Comparator.comparing(function)))
                         .toList();
-                verdicts.put(
-                        index.toString(),
-                        index.select(Span.all()).entries().toList().equals(expected));
+                try {
+                    verdicts.put(
+                            index.toString(),
+                            index.select(Span.all()).entries().toList().equals(expected));
+                } catch (UnfitException e) { // The query has met an entry that matches no row.
+                    verdicts.put(index.toString(), false);
+                }
             }
         }
 

@@ -231,8 +231,13 @@ final class OutcomeFaults {
                     application()),
             new PlantedFault(
                     Invariant.TRUE_INDEXES,
-                    "a write leaves the old entry of an index",
+                    "a changed row keeps its old entry",
                     new Edit("objects/table/Index", "[[old.isPresent()]] && !map()", "false"),
+                    application()),
+            new PlantedFault(
+                    Invariant.TRUE_INDEXES,
+                    "a changed row gets no entry",
+                    new Edit("objects/table/Index", "[[added]].ifPresent(", "added.filter(_ -> old.isEmpty())"),
                     application()),
             new PlantedFault(
                     Invariant.TRUE_INDEXES,
@@ -241,7 +246,7 @@ final class OutcomeFaults {
                             "objects/table/IndexSteps",
                             "proceed(before.at(done, [[row.key()]], List.of()))",
                             "Layout.successor(row.key())"),
-                    application()),
+                    application(CHANGES, UPGRADES)),
             new PlantedFault(
                     Invariant.TRUE_JOURNAL,
                     "a read needs no right",
