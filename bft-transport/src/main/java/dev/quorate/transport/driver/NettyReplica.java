@@ -105,7 +105,7 @@ public final class NettyReplica implements ControlledReplica {
     private final Ticker ticker;
     private final ResultFlow results = new ResultFlow();
     private final ReplicaDriver driver;
-    private final CallTimes callTimes = new CallTimes();
+    private final MethodTimes methodTimes = new MethodTimes();
 
     private final ReplicaLoop loop;
     private final Thread thread;
@@ -138,7 +138,7 @@ public final class NettyReplica implements ControlledReplica {
         workers = new WorkerPool(name + "-worker", Runtime.getRuntime().availableProcessors(), this::onThreadFailed);
         lanes = new Lanes(name, this::onFailed);
         driver = new ReplicaDriver(lifecycle, new Machine(), reports.observer());
-        lifecycle.current().core().service().timeCallsWith(callTimes);
+        lifecycle.current().core().service().timeCallsWith(methodTimes);
         loop = new ReplicaLoop(driver, new Waiter());
         ticker = new Ticker(name + "-ticker", ReplicaDriver.TICK_PERIOD, this::tick);
         // The replica keeps the process alive, so a program only has to start it.
@@ -545,7 +545,7 @@ public final class NettyReplica implements ControlledReplica {
 
     /** See {@link dev.quorate.transport.NettyRuntime#timeCalls}. */
     public void timeCalls(ObjLongConsumer<String> listener) {
-        callTimes.add(listener);
+        methodTimes.add(listener);
     }
 
     @Override

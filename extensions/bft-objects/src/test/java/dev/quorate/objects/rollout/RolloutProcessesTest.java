@@ -1,6 +1,7 @@
 package dev.quorate.objects.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterChange;
@@ -43,6 +44,7 @@ class RolloutProcessesTest {
     private final AtomicLong longestNanos = new AtomicLong();
     private volatile Next.Terms newTerms = RolloutTest.SAME;
     private volatile boolean isCalling;
+    private boolean hasFees;
 
     @TempDir
     private Path dir;
@@ -70,7 +72,7 @@ class RolloutProcessesTest {
 
     @Test
     @Timeout(900)
-    void noCallFails() throws Throwable {
+    void noCallFailsUnlessItCouldEraseAFee() throws Throwable {
         try (TestCluster cluster = TestCluster.of(Deployed::service)
                 .protocol(Protocol.PBFT)
                 .clients(3)
@@ -89,6 +91,7 @@ class RolloutProcessesTest {
 
             long opened = DEALS + whileCalling(cluster, "a rolling restart", () -> restartInTurn(operator, 0));
             opened += whileCalling(cluster, "replacing the code", () -> restartInTurn(operator, 1));
+            hasFees = true;
             opened += whileCalling(cluster, "the raise and the indexing", () -> {
                 cluster.change(ClusterChange::raiseServiceVersion);
                 newTerms = RolloutTest.WITH_FEE;
@@ -105,6 +108,12 @@ class RolloutProcessesTest {
                                 .toList());
             }
             assertThat(escrows.deal(1).terms()).isEqualTo(RolloutTest.SAME);
+
+            // The old client can read a deal with a fee, but may send no terms afterwards.
+            Deployed.Escrows old = ObjectClient.of(Deployed.Escrows.class, cluster.client(1));
+            assertThat(old.deal(escrows.open(List.of(RolloutTest.WITH_FEE))).terms())
+                    .isEqualTo(RolloutTest.OLD);
+            assertThatThrownBy(() -> old.open(List.of(RolloutTest.OLD))).hasMessageContaining("Upgrade the client");
             awaitReady(operator);
         }
     }
@@ -117,7 +126,7 @@ class RolloutProcessesTest {
         isCalling = true;
         Future<Long> byOld = repeat(() -> {
             long id = timed(() -> old.open(List.of(RolloutTest.OLD)));
-            assertThat(timed(() -> old.deal(id - 1)).terms()).isEqualTo(RolloutTest.OLD);
+            assertThat(timed(() -> old.deal(hasFees ? id : id - 1)).terms()).isEqualTo(RolloutTest.OLD);
         });
         Future<Long> byNew = repeat(() -> {
             Next.Terms terms = newTerms;

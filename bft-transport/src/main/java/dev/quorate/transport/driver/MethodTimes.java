@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Names each slow call in the log and to the flight recorder, and passes the times of all calls on. */
-final class CallTimes implements ServiceRunner.CallTimer {
-    private static final Logger LOG = LoggerFactory.getLogger(CallTimes.class);
+final class MethodTimes implements ServiceRunner.CallTimer {
+    private static final Logger LOG = LoggerFactory.getLogger(MethodTimes.class);
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Loaded only if the Java runtime has the recorder. */
