@@ -2,11 +2,14 @@ package dev.quorate.objects.tools;
 
 import static dev.quorate.objects.tools.Scene.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.quorate.core.ClusterChange;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.testing.OldLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,12 +125,13 @@ class RealClientsTest {
 
     @Test
     void aLeaseOutlastsItsHolderByTheMarginOfItsCluster() throws Exception {
-        try (TestCluster minBft = TestCluster.of(
-                        () -> Toolbox.service(ToolboxRules.forExistingCluster().openToAll()))
-                .protocol(Protocol.MINBFT)
-                .limit(Limit.MAX_CLOCK_SKEW, 2000)
-                .limit(Limit.MAX_RESULT_BYTES, 50_000)
-                .open()) {
+        try (TestCluster minBft = OldLevels.open(
+                TestCluster.of(() -> Toolbox.service(
+                                ToolboxRules.forExistingCluster().openToAll()))
+                        .protocol(Protocol.MINBFT)
+                        .limit(Limit.MAX_CLOCK_SKEW, 2000)
+                        .limit(Limit.MAX_RESULT_BYTES, 50_000),
+                8)) {
             Toolbox tools = Toolbox.of(minBft.client(0), "ann");
             tools.usage();
             long start = System.nanoTime();
@@ -141,6 +145,8 @@ class RealClientsTest {
             WorkQueue<byte[]> queue = tools.queue("jobs", byte[].class);
             queue.put(new byte[60_000]);
             queue.put(new byte[1]);
+            minBft.change(ClusterChange::raiseLevel);
+            assertThatThrownBy(() -> queue.put(new byte[60_000])).hasMessageContaining("raise maxResultBytes");
             assertThat(queue.take(LONG).value()).hasSize(1);
             assertThat(queue.rejected()).as("the item that fits into no result").isEqualTo(1);
         }
