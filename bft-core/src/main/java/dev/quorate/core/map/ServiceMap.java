@@ -30,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
@@ -404,8 +405,18 @@ public final class ServiceMap {
     /** Every host that answers watches must call this after each batch. Returns the keys that the batch has changed. */
     public ChangedKeys afterBatch(SequenceNumber at) {
         ChangedKeys changed = history.keysAt(at);
-        permissions.afterBatch(at, changed);
+        permissions.afterBatch(changed);
         return changed;
+    }
+
+    /** From now on, the watch rule is {@linkplain RuleTimes timed}, and idle watches are forgotten. */
+    public void useClock(LongSupplier nanoTime) {
+        permissions.useClock(nanoTime);
+    }
+
+    /** Whether the watch rule may run for this client now. */
+    public boolean hasTimeToWatch(ClientId client) {
+        return permissions.hasTime(client);
     }
 
     /** The watch rule that is running, if any, may read fields that have changed at this position. */
@@ -417,21 +428,30 @@ public final class ServiceMap {
 
     private void requireMayWatch(ClientId client, KeyRange range, WatchPermissions.Inputs inputs)
             throws OperationRefusedException {
+        CallRules rules = ServiceScope.rules();
+        Budget budget = rules.has(Versions.Feature.WATCH_RULE_BUDGET) ? new Budget(rules.limits()) : Budget.unlimited();
         ruleInputs = inputs;
+        running = budget;
         try {
             requireWrappersAllow(client, range);
-            if (!watchPolicy.mayWatch(client, range, visibleView())) {
+            boolean isAllowed = watchPolicy.mayWatch(client, range, visibleView());
+            budget.requireKept();
+            if (!isAllowed) {
                 throw new OperationRefusedException(
                         "the service does not allow this client to watch these keys: see MapService.mayWatch");
             }
         } catch (UncontainedError e) {
             throw e;
+        } catch (Transaction.LimitException e) {
+            throw new OperationRefusedException(
+                    "the service's mayWatch exceeds the call budget: let it read less, or raise maxCallReads or maxCallReadBytes");
         } catch (RuntimeException | AssertionError e) {
             // The message stays here: the refusals of all replicas must be equal.
             throw new OperationRefusedException(
                     "the service's mayWatch threw " + e.getClass().getName());
         } finally {
             ruleInputs = null;
+            running = null;
         }
     }
 

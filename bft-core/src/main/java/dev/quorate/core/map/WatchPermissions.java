@@ -4,7 +4,9 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
 import dev.quorate.core.OperationRefusedException;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.message.Watch;
 import dev.quorate.crypto.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,13 +28,12 @@ import java.util.function.Predicate;
  *   <li>The watch was known then, and the rule has allowed it after each batch that changed its range.
  * </ul>
  *
- * <p>Bounds: {@value #MAX_KNOWN} recently answered watches are known, each for {@value #KNOWN_BATCHES} batches. A batch
- * asks the rule about {@value #MAX_ASKED} of each client's watches. Forgetting one can only cause a gap. For the service's thread.
+ * <p>Bounds: {@value #MAX_KNOWN} watches are known, each for {@value Watch#HELD_MILLIS} ms after its last answer, and only while its
+ * client {@linkplain RuleTimes has time} for the rule. Forgetting one can only cause a gap. For the service's thread.
  */
 final class WatchPermissions {
     static final int MAX_KNOWN = 4096;
-    static final int KNOWN_BATCHES = 1 << 14;
-    static final int MAX_ASKED = 64;
+    private static final long KNOWN_NANOS = Duration.ofMillis(Watch.HELD_MILLIS).toNanos();
 
     /** More reads count as one of the whole map, because each takes a pass over the history. */
     private static final int MAX_READS = 64;
@@ -61,10 +63,12 @@ final class WatchPermissions {
     private record Watcher(ClientId client, KeyRange range) {}
 
     /** The rule has allowed every change after {@code since}. */
-    private record Known(SequenceNumber since, SequenceNumber answered) {}
+    private record Known(SequenceNumber since, long answeredNanos) {}
 
     private final Rule rule;
     private final ChangeHistory history;
+    private final RuleTimes times = new RuleTimes();
+    private LongSupplier clock = () -> 0;
 
     /** The most recently answered watch is last. */
     private final Map<Watcher, Known> known = new LinkedHashMap<>();
@@ -77,16 +81,33 @@ final class WatchPermissions {
         this.history = history;
     }
 
+    void useClock(LongSupplier nanoTime) {
+        clock = nanoTime;
+    }
+
+    boolean hasTime(ClientId client) {
+        return times.hasTime(client, clock.getAsLong());
+    }
+
+    private void ask(Watcher watcher, Inputs inputs) throws OperationRefusedException {
+        long began = clock.getAsLong();
+        try {
+            rule.require(watcher.client(), watcher.range(), inputs);
+        } finally {
+            times.charge(watcher.client(), began, clock.getAsLong());
+        }
+    }
+
     /** Throws unless the client may watch now. Returns a test of whether it may see the changes from a position on. */
     Predicate<SequenceNumber> require(ClientId client, KeyRange range, SequenceNumber executed)
             throws OperationRefusedException {
         Inputs inputs = new Inputs();
-        rule.require(client, range, inputs);
         Watcher watcher = new Watcher(client, range);
+        ask(watcher, inputs);
         Known earlier = known.remove(watcher);
         SequenceNumber since = earlier == null ? executed : earlier.since();
         if (!inputs.keys.isEmpty() || inputs.fieldsChangedAt != null) {
-            known.put(watcher, new Known(since, executed));
+            known.put(watcher, new Known(since, clock.getAsLong()));
             if (known.size() > MAX_KNOWN) {
                 forgetOneOfTheGreediest();
             }
@@ -127,17 +148,16 @@ final class WatchPermissions {
     }
 
     /** Asks the rule about the known watches whose ranges the last batch has changed. */
-    void afterBatch(SequenceNumber at, ChangedKeys changed) {
+    void afterBatch(ChangedKeys changed) {
         if (known.isEmpty() || changed.equals(ChangedKeys.NONE)) {
             return;
         }
-        known.values().removeIf(watch -> at.value() - watch.answered().value() > KNOWN_BATCHES);
+        long now = clock.getAsLong();
+        known.values().removeIf(watch -> now - watch.answeredNanos() > KNOWN_NANOS);
         Predicate<KeyRange> isChanged = changed.index();
         List<Watcher> newestFirst = new ArrayList<>(known.keySet()).reversed();
-        Map<ClientId, Integer> asked = new TreeMap<>();
         for (Watcher watcher : newestFirst) {
-            if (isChanged.test(watcher.range())
-                    && (asked.merge(watcher.client(), 1, Integer::sum) > MAX_ASKED || !allows(watcher))) {
+            if (isChanged.test(watcher.range()) && !(hasTime(watcher.client()) && allows(watcher))) {
                 known.remove(watcher);
             }
         }
@@ -145,7 +165,7 @@ final class WatchPermissions {
 
     private boolean allows(Watcher watcher) {
         try {
-            rule.require(watcher.client(), watcher.range(), new Inputs());
+            ask(watcher, new Inputs());
             return true;
         } catch (OperationRefusedException e) {
             return false;

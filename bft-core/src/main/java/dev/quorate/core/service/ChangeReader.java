@@ -26,13 +26,16 @@ final class ChangeReader {
 
     private ChangeReader() {}
 
-    /** Answers the watches in their order, until the allowance is used up. */
+    /** Answers the watches in their order, until the allowance or the client's time for the watch rule is used up. */
     static Event.ChangesRead read(
             Optional<ServiceMap> map, Effect.ReadChanges effect, SequenceNumber admitted, SequenceNumber executed) {
         List<WatchReply.Content> answers = new ArrayList<>();
         long cost = 0;
         for (Watch watch : effect.watches()) {
             if (cost >= effect.allowance()) {
+                break;
+            } else if (map.isPresent() && !map.get().hasTimeToWatch(effect.client())) {
+                cost = effect.allowance(); // So the others wait for the next status interval.
                 break;
             }
             long before = steps(map);

@@ -7,13 +7,16 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.Versions;
+import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.timer.Timer;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.crypto.Bytes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Which timers fire in a batch. Results depend on these rules. */
@@ -29,6 +32,12 @@ public final class DueTimers {
 
     /** One instance for the batch, so that the source can skip the clients whose turn is over. */
     private final Predicate<ClientId> withTurn = this::hasTurn;
+
+    /** The clients whose turn has ended with a failure. */
+    private final Set<ClientId> failed = new TreeSet<>();
+
+    /** The client in whose turn the last timer was taken. */
+    private ClientId last;
 
     private int allUnpaid;
     private int fired;
@@ -53,7 +62,8 @@ public final class DueTimers {
         return due(timers, turn.agreed(), turn.rules(), isFair ? withTurn : any -> true)
                 .map(timer -> {
                     ClientId owner = timers.ownerOf(timer);
-                    if (unpaid.merge(hasTurn(owner) ? owner : timer.client(), 1, Integer::sum) > 0) {
+                    last = hasTurn(owner) ? owner : timer.client();
+                    if (unpaid.merge(last, 1, Integer::sum) > 0) {
                         allUnpaid++;
                     }
                     return operation(timer, batch.sequenceNumber(), turn.agreed(), turn.rules(), fired++)
@@ -62,10 +72,18 @@ public final class DueTimers {
                 });
     }
 
+    /** A failure ends its turn: it may have used a whole budget, and timers that fail together are retried together, for ever. */
+    void onFired(Result outcome) {
+        if (outcome.outcome() == Result.Outcome.SERVICE_FAILED
+                && turn.rules().has(Versions.Feature.SHORT_TIMER_TURNS)) {
+            failed.add(last);
+        }
+    }
+
     /** A batch has room for two full turns. After that, each other client still gets one timer, so no group of clients can shut it out. */
     private boolean hasTurn(ClientId client) {
         int fullTurn = turn.rules().limits().get(Limit.TIMERS_PER_BATCH);
-        return unpaid.getOrDefault(client, 0) < (allUnpaid < 2 * fullTurn ? fullTurn : 1);
+        return !failed.contains(client) && unpaid.getOrDefault(client, 0) < (allUnpaid < 2 * fullTurn ? fullTurn : 1);
     }
 
     /**

@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a map remembers for watches. */
@@ -115,22 +114,6 @@ class ChangeHistoryTest {
         assertThatThrownBy(() -> changes(ALL, 5, 5))
                 .isInstanceOf(OperationRefusedException.class)
                 .hasMessage("the service's mayWatch threw java.lang.IllegalStateException");
-    }
-
-    @Test
-    void aBatchAsksTheRuleAboutAClientsLatestWatchesOnlyAndTheOthersGetAGap() throws Exception {
-        policy = (client, range, state) -> state.size() >= 0;
-        List<KeyRange> ranges = IntStream.rangeClosed(0, WatchPermissions.MAX_ASKED)
-                .mapToObj(i -> new KeyRange(Bytes.EMPTY, Optional.of(text("b" + i))))
-                .toList();
-        for (KeyRange range : ranges) {
-            changes(range, 0, 0);
-        }
-        put(1, "a", Bytes.EMPTY);
-        map.afterBatch(at(1));
-
-        assertThat(changes(ranges.get(0), 0, 1)).isEqualTo(gap(1));
-        assertThat(changes(ranges.get(1), 0, 1)).isEqualTo(told(1, change(1, "a", Bytes.EMPTY)));
     }
 
     @Test

@@ -140,10 +140,10 @@ class MapTimersTest {
     @MethodSource("levels")
     void aTimerThatSetsItselfStarvesNoOtherAndOneThatFailsIsUndone(int level) {
         useLevel(level);
-        at(0, "again 1", "fail 1", "other 2");
+        at(0, "again 1", "other 2", "fail 3");
         assertThat(at(5).deadlineMillis()).isEqualTo(6);
         at(6);
-        assertThat(fired).containsExactly("again", "fail", "other", "again");
+        assertThat(fired).containsExactly("again", "other", "fail", "again");
     }
 
     @Test
@@ -176,6 +176,8 @@ class MapTimersTest {
     @Test
     void aRetryCanBeMovedCancelledOrRefused() {
         at(0, "a-fail 1", "b-fail 1", "c-fail 1");
+        at(1);
+        at(1);
         at(1, "a-fail 500", "b-fail");
         isFixed = true;
         assertThat(firedAt(500)).isEqualTo("a");
@@ -187,8 +189,19 @@ class MapTimersTest {
     }
 
     @Test
-    void retriesTakeTurnsAndDelayAnotherTimerByAtMostOneFailureEach() {
+    void aFailureEndsOnlyItsOwnClientsTurnAlsoAtARetryAndBesideCalls() {
+        setMany(2, 3, 2);
+        caller = new ClientId(1);
+        at(0, "1a 1", "1b-fail 1", "1c-fail 1", "1d 1");
+
+        assertThat(List.of(firedAt(2), firedAt(2, "x", "y"), firedAt(2))).containsExactly("11222", "1", "1");
+        assertThat(List.of(firedAt(1002), firedAt(1002), firedAt(1002))).containsExactly("1", "1", "");
+    }
+
+    @Test
+    void atLevel8RetriesTakeFullTurnsAndDelayAnotherTimerByAtMostOneFailureEach() {
         useTurnsOf(2);
+        useLevel(8);
         for (int client = 1; client <= 2; client++) {
             caller = new ClientId(client);
             at(0, client + "a-fail 1", client + "b-fail 1", client + "c-fail 1");
