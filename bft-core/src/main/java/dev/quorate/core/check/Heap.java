@@ -7,8 +7,8 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +54,7 @@ final class Heap {
     private final Predicate<Field> opener;
     private final Consumer<Held> onFound;
     private final IdentityHashMap<Object, Held> objects = new IdentityHashMap<>();
-    private final Map<Field, Slot> statics = new HashMap<>();
+    private final Map<Field, Slot> statics = new LinkedHashMap<>();
     private final List<Read> reads = new ArrayList<>();
     private boolean isComplete;
 
@@ -87,6 +87,11 @@ final class Heap {
     void read(Slot slot, Site site, Flow value) {
         slot.value.ifPresent(value.referents::add);
         reads.add(new Read(slot, site, value));
+    }
+
+    /** The static fields that the code uses. */
+    List<Slot> statics() {
+        return List.copyOf(statics.values());
     }
 
     Optional<Slot> staticSlot(Field field) {

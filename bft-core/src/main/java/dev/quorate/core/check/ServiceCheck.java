@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -58,9 +59,9 @@ public final class ServiceCheck {
     private final Site snapshots = Site.ofLibrary();
     private final List<Held> roots = new ArrayList<>();
 
-    private ServiceCheck(Predicate<Field> opener) {
+    private ServiceCheck(Predicate<Field> opener, boolean entersExemptCode) {
         heap = new Heap(classes, opener, this::onFound);
-        search = new Search(classes, heap, code -> !classes.isExempt(code));
+        search = new Search(classes, heap, code -> entersExemptCode || !classes.isExempt(code));
     }
 
     /**
@@ -69,7 +70,7 @@ public final class ServiceCheck {
      * @throws ConfigException with the chains of calls and the remedies
      */
     public static void require(ReplicatedService service) {
-        ServiceCheck check = new ServiceCheck(_ -> false);
+        ServiceCheck check = new ServiceCheck(_ -> false, false);
         check.requireTimersShown(service);
         check.refusalOf(service, service.getClass(), _ -> {}).ifPresent(refusal -> {
             throw new ConfigException(refusal);
@@ -84,8 +85,38 @@ public final class ServiceCheck {
      */
     public static Optional<String> refusalOf(
             Object object, Class<?> type, Supplier<EntryPoints> entryPoints, Predicate<Field> opener) {
-        ServiceCheck check = new ServiceCheck(opener);
+        ServiceCheck check = new ServiceCheck(opener, false);
         return check.refusalOf(object, type, held -> check.enterObject(held, entryPoints.get()));
+    }
+
+    /**
+     * Says why instances of a replicated object must not run on different threads; empty if they {@linkplain SharedState may}.
+     *
+     * @param factory the {@code Supplier} or {@code Function} that has made the object
+     */
+    public static Optional<String> sharedStateOf(
+            Object object, Object factory, Supplier<EntryPoints> entryPoints, Predicate<Field> opener) {
+        ServiceCheck check = new ServiceCheck(opener, true);
+        if (!check.trust.vouched().isEmpty()) {
+            return Optional.of("the code in " + Trust.PROPERTY + " may not be thread-safe");
+        }
+        String variant = "shares nothing " + check.classesIn(object) + check.classesIn(factory);
+        Set<String> passed = PASSED.get(object.getClass());
+        Optional<String> shared =
+                passed.contains(variant) ? Optional.empty() : check.searchShared(object, factory, entryPoints.get());
+        if (shared.isEmpty()) {
+            passed.add(variant);
+        }
+        return shared.map(what -> "instances of " + object.getClass().getSimpleName() + " share " + what);
+    }
+
+    private Optional<String> searchShared(Object object, Object factory, EntryPoints entryPoints) {
+        enterObject(heap.hold(object, Optional.empty()), entryPoints);
+        Held held = heap.hold(factory, Optional.empty());
+        search.calls.callBack(
+                calls, held, factory instanceof Supplier ? Supplier.class : Function.class, search.newFlow());
+        search.runToEnd();
+        return new SharedState(classes, heap).firstUnsafe(held);
     }
 
     private Optional<String> refusalOf(Object root, Class<?> type, Consumer<Held> enter) {

@@ -17,7 +17,8 @@ record Trust(List<String> vouched) {
     private static final List<String> LOGGING =
             List.of("org.slf4j", "java.lang.System$Logger", "org.apache.logging.log4j", "org.apache.commons.logging");
 
-    private static final List<String> LIBRARIES = List.of("io.micrometer", "kotlin");
+    private static final List<String> METRICS = List.of("io.micrometer");
+    private static final List<String> KOTLIN = List.of("kotlin");
 
     /** These parts of Kotlin's runtime are its way to the machine, so they are searched like the user's code. */
     private static final List<String> KOTLIN_PLATFORM =
@@ -34,7 +35,8 @@ record Trust(List<String> vouched) {
         return isOfJdk(type)
                 || isOfQuorate(type)
                 || isOfLogging(type)
-                || (isIn(LIBRARIES, type) && !isIn(KOTLIN_PLATFORM, type))
+                || isOfMetrics(type)
+                || (isIn(KOTLIN, type) && !isIn(KOTLIN_PLATFORM, type))
                 || isIn(vouched, type);
     }
 
@@ -50,6 +52,10 @@ record Trust(List<String> vouched) {
 
     static boolean isOfLogging(Class<?> type) {
         return isIn(LOGGING, type) || "java.logging".equals(type.getModule().getName());
+    }
+
+    static boolean isOfMetrics(Class<?> type) {
+        return isIn(METRICS, type);
     }
 
     private static boolean isIn(List<String> scopes, Class<?> type) {

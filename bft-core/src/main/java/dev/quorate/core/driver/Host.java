@@ -86,6 +86,11 @@ public interface Host {
         return LONGEST_ROUND;
     }
 
+    /** Returns how many reads of replicated objects may run at once, beside the service's thread. At least 2. */
+    default int readers() {
+        return 2;
+    }
+
     /**
      * Called before a lane passes a result to the round thread. A host whose lanes are threads blocks the lane while
      * too many bytes are in flight.

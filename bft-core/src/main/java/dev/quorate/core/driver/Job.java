@@ -16,6 +16,8 @@ public enum Job {
     ENTER_EPOCH(Lane.ROUNDS),
     /** Calls the service to execute, read, predict or check a prediction. */
     CALL(Lane.SERVICE),
+    /** Answers a fast or local read with a reader's copy of the service. */
+    READ(Lane.READERS),
     INSTALL_STATE(Lane.SERVICE),
     KEEP_INSTALLED_STATE(Lane.SERVICE),
     TAKE_SNAPSHOT(Lane.SERVICE),
@@ -44,6 +46,8 @@ public enum Job {
         ROUNDS,
         /** The one thread that calls the service. */
         SERVICE,
+        /** Up to {@link Host#readers} jobs at once. */
+        READERS,
         SNAPSHOT,
         MAP_READS,
         USIG
@@ -63,7 +67,7 @@ public enum Job {
     public String failure(Throwable cause) {
         boolean isExpected = cause instanceof IOException || cause instanceof ConfigException;
         return switch (this == INSPECT_USIG ? Lane.USIG : lane) {
-            case SERVICE, SNAPSHOT, MAP_READS -> "the service cannot go on";
+            case SERVICE, READERS, SNAPSHOT, MAP_READS -> "the service cannot go on";
             case USIG -> "its USIG has failed";
             case ROUNDS -> {
                 if (!isExpected) {

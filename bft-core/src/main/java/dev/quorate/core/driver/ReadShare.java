@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The fast and local reads that wait for the service (docs/internals/slow-services.md). Clients take turns by the time that their
+ * The fast and local reads that wait for the service's thread, if it has no {@link Readers} (docs/internals/readers.md). Clients take turns by the time that their
  * reads have taken. All times are measured, in nanoseconds. Thread-safe.
  *
  * <p>A read that keeps other work waiting runs up a <i>debt</i>, which passing time repays. Up to one slice of each read goes to a debt
@@ -86,6 +86,10 @@ final class ReadShare {
     /** Returns the number of a task that is about to be queued. */
     synchronized long onTaskQueued() {
         return ++tasksQueued;
+    }
+
+    synchronized long lastTask() {
+        return tasksQueued;
     }
 
     synchronized void onTaskBegun(long number, long now) {

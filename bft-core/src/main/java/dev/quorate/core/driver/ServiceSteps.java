@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Turns the effects for the service into {@linkplain Job jobs}. The service executes and takes snapshots in
- * protocol order, and reads {@linkplain ReadShare in between}. Snapshots are written on a separate lane while the service continues. Only one can be open at a time,
- * so a service that cannot write its state within a checkpoint interval slows its replica down.
+ * protocol order. Reads run {@linkplain Readers beside it} or {@linkplain ReadShare in between}. Snapshots are written on a separate
+ * lane while the service continues. Only one can be open at a time, so a service that cannot write its state within a checkpoint interval slows its replica down.
  *
  * <p>The snapshot lane also performs all other writes to the map's engine, and a third lane reads the engine on behalf
  * of other members. Thread-safe. Tests subclass this class to stub the service.
@@ -44,6 +44,9 @@ public class ServiceSteps {
     private final TaskQueue mapReads = new TaskQueue();
     private final ReadShare reads;
 
+    /** Empty if reads need the service's thread. */
+    private final Optional<Readers> readers;
+
     /** The open snapshot, or null if there is none. Used by the tasks in {@link #calls}. */
     private volatile OpenSnapshot open;
     /**
@@ -57,6 +60,9 @@ public class ServiceSteps {
         this.states = states;
         this.host = host;
         this.reads = new ReadShare(service::limits);
+        this.readers = service.startReaders(host.log(Readers.class))
+                ? Optional.of(new Readers(service, host))
+                : Optional.empty();
     }
 
     /**
@@ -74,6 +80,7 @@ public class ServiceSteps {
                 addCall(ended -> afterSnapshot(() -> install(install, thenEnd(done, ended))));
             case Effect.Execute batch
             when batch.migration().isPresent() -> addCall(ended -> afterSnapshot(() -> migrate(batch, done, ended)));
+            case Effect.Read read when readers.isPresent() -> readers.get().add(read, done, reads.lastTask());
             case Effect.Read read -> {
                 reads.add(read, done, host.nanoTime());
                 resumeReads();
@@ -88,6 +95,7 @@ public class ServiceSteps {
      */
     public void dropWaiting() {
         reads.drop();
+        readers.ifPresent(Readers::drop);
         calls.dropWaiting();
         addCall(Runnable::run); // Later reads must not wait for a dropped task.
     }
@@ -99,15 +107,21 @@ public class ServiceSteps {
         }
     }
 
-    /** Returns how long the service has been in its current call. */
+    /** Returns how long the service has been in its current call, or a reader has been overdue, whichever is longer. */
     public long busyNanos() {
+        return Math.max(callNanos(), readers.map(Readers::overdueNanos).orElse(0L));
+    }
+
+    private long callNanos() {
         OptionalLong began = callBeganNanos;
         return began.isPresent() ? host.nanoTime() - began.getAsLong() : 0;
     }
 
-    /** See {@link ServiceRunner#runningCall}. */
+    /** Returns the call or read to which {@link #busyNanos} refers. */
     public Optional<NamedCall> runningCall() {
-        return service.runningCall();
+        return readers.filter(some -> some.overdueNanos() > callNanos())
+                .flatMap(Readers::oldestRead)
+                .or(service::runningCall);
     }
 
     /**
@@ -129,6 +143,7 @@ public class ServiceSteps {
             reads.onTaskBegun(number, host.nanoTime());
             task.begin(() -> {
                 reads.onTaskEnded(host.nanoTime());
+                readers.ifPresent(some -> some.onTaskEnded(number));
                 ended.run();
             });
         }));
@@ -179,7 +194,7 @@ public class ServiceSteps {
         }
         ReadShare.Waiting waiting = next.get();
         Question read = reads.isStale(waiting, began)
-                ? () -> service.postpone(waiting.read)
+                ? () -> Event.ReadDone.postponed(waiting.read.read())
                 : () -> service.call(waiting.read, waiting.done);
         timed(ended -> answer(read, waiting.done, ended)).begin(() -> {
             reads.onRead(waiting, began, host.nanoTime());

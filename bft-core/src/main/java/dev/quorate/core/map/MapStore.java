@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The versions of a replica's map in its engine: writes, fetches, checks and deletes them. docs/internals/state.md explains the design.
@@ -118,10 +120,17 @@ public final class MapStore implements Closeable {
 
     /** The source of the service's tree. */
     Node load(NodeId id) {
+        return load(id, null);
+    }
+
+    /** @param reader holds the tree, unless it is the service's. Once another state is installed, a missing node is no damage */
+    Node load(NodeId id, Pins.Pin reader) {
         try {
             return nodes.load(id);
         } catch (StoreException e) {
-            health.noteUnlessLost(e);
+            if (reader == null || keeps(reader)) {
+                health.noteUnlessLost(e);
+            }
             throw new UncheckedIOException(e);
         } catch (RuntimeException | AssertionError e) {
             throw health.noteUnexpected(e);
@@ -131,6 +140,16 @@ public final class MapStore implements Closeable {
     /** Keeps the nodes of the service's present tree. */
     Pins.Pin pin() {
         return pins.open();
+    }
+
+    /** The same for readers, which may take any time. */
+    Pins.Pin pinForReaders(SequenceNumber at) {
+        return pins.openForReaders(at);
+    }
+
+    /** False once another state has been installed. */
+    boolean keeps(Pins.Pin pin) {
+        return pin.isOf(pins);
     }
 
     /** The service has handed out its tree for a checkpoint, and {@link #writeCheckpoint} will follow. */
@@ -206,11 +225,11 @@ public final class MapStore implements Closeable {
             health.check();
         }
         attempt(engine::dropSalvage);
+        pins = new Pins(); // First, so that no reader of the old tree reports new damage.
         health.onInstalled();
         health.check();
         baseAt = at;
         base = root;
-        pins = new Pins();
         frozen = null;
         running = null;
         liveWeight = baseWeight();
@@ -224,16 +243,20 @@ public final class MapStore implements Closeable {
 
     // --- garbage
 
-    /** Releases the checkpoints and imports below {@code from}, except those at {@code leased}, and begins to delete them. Ends an import. */
+    /** Releases the checkpoints and imports below {@code from}, except those that are leased or read, and begins to delete them. Ends an import. */
     public synchronized void release(SequenceNumber from, List<SequenceNumber> leased) throws StoreException {
         if (!health.isUsable()) {
             return;
         }
         running = null;
         SequenceNumber lowest = from.isAfter(baseAt) ? baseAt : from;
+        List<SequenceNumber> read = pins.checkpointsNeeded(roots.with(Roots.Status.WHOLE).stream()
+                .map(Roots.Root::at)
+                .collect(Collectors.toCollection(TreeSet::new)));
         attempt(() -> {
             release(roots.with(Roots.Status.WHOLE, Roots.Status.PARTIAL).stream()
-                    .filter(root -> lowest.isAfter(root.at()) && !leased.contains(root.at()))
+                    .filter(root ->
+                            lowest.isAfter(root.at()) && !leased.contains(root.at()) && !read.contains(root.at()))
                     .toList());
             collect();
         });

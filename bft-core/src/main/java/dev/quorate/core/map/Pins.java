@@ -1,14 +1,18 @@
 package dev.quorate.core.map;
 
+import dev.quorate.core.SequenceNumber;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 
 /**
  * Knows which spills are still needed. A tree on the heap uses the nodes of the spill before it. It also shares unwritten nodes with
@@ -34,6 +38,9 @@ final class Pins {
 
         /** The spill that has replaced the next one; 0 if there is none. */
         private long replacement;
+
+        /** The position of a tree that readers use; null for any other. */
+        private SequenceNumber readAt;
 
         /** The later trees, each with the spill before it. Most calls see no spill, and need no map. */
         private Map<Tree, Long> lent = Map.of();
@@ -61,6 +68,10 @@ final class Pins {
             }
         }
 
+        boolean isOf(Pins pins) {
+            return pins.equals(Pins.this);
+        }
+
         @Override
         public void close() {
             synchronized (Pins.this) {
@@ -73,6 +84,22 @@ final class Pins {
         Pin pin = new Pin();
         open.add(pin);
         return pin;
+    }
+
+    /** Readers may outlast checkpoints, so this also holds the {@linkplain #checkpointsNeeded checkpoints around the tree}. */
+    synchronized Pin openForReaders(SequenceNumber at) {
+        Pin pin = open();
+        pin.readAt = at;
+        return pin;
+    }
+
+    /** Those of the stored checkpoints that must stay. As with spills, a tree uses the one before it, and the one after it. */
+    synchronized List<SequenceNumber> checkpointsNeeded(NavigableSet<SequenceNumber> stored) {
+        return open.stream()
+                .filter(pin -> pin.readAt != null)
+                .flatMap(pin -> Stream.of(stored.floor(pin.readAt), stored.ceiling(pin.readAt)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** The service goes on from this spill. */

@@ -109,6 +109,14 @@ public final class ServiceMap {
     /** Those of the watch rule that is running; null if there is none. */
     private WatchPermissions.Inputs ruleInputs;
 
+    private Optional<ServiceCopies> copies = Optional.empty();
+
+    /** Null unless this map {@linkplain #lend lends} its versions. */
+    private RecentWrites recent;
+
+    /** Null unless this map is a reader's, and {@linkplain #readIn has a version}. */
+    private ReadStamp stamp;
+
     private List<Change> lastWrites = List.of();
 
     private Writes writes = Writes.NONE;
@@ -228,6 +236,7 @@ public final class ServiceMap {
     private <T> T commit(Transaction transaction, Pins.Pin beginning, Callable<T> body) throws Exception {
         Tree before = tree;
         transaction.tally(reserved::contains);
+        transaction.reportTo(recent);
         try {
             T result = body.call();
             tree = transaction.end();
@@ -261,6 +270,48 @@ public final class ServiceMap {
         }
     }
 
+    /** Sets what lets reads leave the service's thread. To be called before the replica starts. */
+    public void readWith(ServiceCopies own) {
+        copies = Optional.of(own);
+    }
+
+    public Optional<ServiceCopies> copies() {
+        return copies;
+    }
+
+    /** From now on, versions can be {@linkplain #lend lent}. To be called before the first batch. */
+    public void beginLending() {
+        recent = new RecentWrites(position);
+    }
+
+    /** The present version, for readers. Between batches. */
+    public MapVersion lend() {
+        return new MapVersion(store, tree, recent, position);
+    }
+
+    /** No stamp will be below the present position. That costs nothing if all replicas do it there, as at a checkpoint. */
+    private void forgetWrites() {
+        recent = recent == null ? null : new RecentWrites(position);
+    }
+
+    /** For the map of a reader's copy of the service: shows another map's version during a read. */
+    public ReadResult readIn(MapVersion version, Callable<ReadResult> read) throws Exception {
+        Tree own = tree;
+        tree = version.tree;
+        stamp = version.newStamp();
+        try {
+            return read.call();
+        } finally {
+            tree = own;
+            stamp = null;
+        }
+    }
+
+    /** Since when the entries that the running read has looked at are unchanged. Known only {@linkplain #readIn to readers}. */
+    public Optional<SequenceNumber> finishStamp() {
+        return Optional.ofNullable(stamp).map(ReadStamp::finish);
+    }
+
     /** An exceeded budget ends the call, whatever the service has made of the exception. Other errors differ between machines. */
     private <T> T contain(CallRules rules, Budget budget, Callable<T> body) throws Exception {
         running = budget;
@@ -279,6 +330,13 @@ public final class ServiceMap {
             throw e;
         } finally {
             running = null;
+        }
+    }
+
+    /** Throws if the running call has exceeded its budget, even if it has caught that exception. */
+    public void requireBudgetKept() {
+        if (running != null) {
+            running.requireKept();
         }
     }
 
@@ -323,6 +381,7 @@ public final class ServiceMap {
             });
         } finally {
             migrating = null;
+            forgetWrites();
         }
     }
 
@@ -364,7 +423,7 @@ public final class ServiceMap {
 
     /** The {@link #view} as the service sees it. */
     public StateMap visibleView() {
-        return visible(reading());
+        return stamp == null ? visible(reading()) : stamp.watch(visible(reading()));
     }
 
     public ReservedKeys reserved() {
@@ -406,6 +465,9 @@ public final class ServiceMap {
     public ChangedKeys afterBatch(SequenceNumber at) {
         ChangedKeys changed = history.keysAt(at);
         permissions.afterBatch(changed);
+        if (recent != null && recent.isFull()) {
+            forgetWrites();
+        }
         return changed;
     }
 
@@ -527,6 +589,7 @@ public final class ServiceMap {
     /** The present tree, for a checkpoint. */
     public Tree freezeTree() {
         store.onFrozen();
+        forgetWrites();
         handedOverBytes = tree.changedBytes();
         return tree;
     }
@@ -544,6 +607,8 @@ public final class ServiceMap {
         permissions.forgetAll();
         onReplaced.run();
         tree = store.install(at, root);
+        position = at;
+        forgetWrites();
         reserved.onReplaced();
         handedOverBytes = 0;
         try {

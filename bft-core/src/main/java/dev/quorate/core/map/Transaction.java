@@ -54,6 +54,9 @@ final class Transaction implements StateMap {
 
     private Predicate<Bytes> isTallied = key -> false;
 
+    /** Null unless reads are stamped. */
+    private RecentWrites recent;
+
     private Transaction(
             Tree tree,
             SequenceNumber at,
@@ -90,6 +93,11 @@ final class Transaction implements StateMap {
     /** From now on, adds the writes of these keys to the {@linkplain Tree#tally tally}. */
     void tally(Predicate<Bytes> keys) {
         isTallied = keys;
+    }
+
+    /** From now on, adds the keys that are written to {@code stamps}, unless that is null. */
+    void reportTo(RecentWrites stamps) {
+        recent = stamps;
     }
 
     /** The tree with the writes so far. */
@@ -162,6 +170,9 @@ final class Transaction implements StateMap {
             changes.add(new Change(at, key.compact(), value.map(Bytes::compact)));
         } else {
             firstBytes.set(WatchPermissions.firstByte(key));
+        }
+        if (recent != null) {
+            recent.add(key, at);
         }
         afterWrite.accept(tree);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the exceptions that a service throws. Only for the service's thread. */
+/** Logs the exceptions that a service throws. Thread-safe. */
 final class FailureLog {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRunner.class);
 
@@ -28,7 +28,7 @@ final class FailureLog {
     }
 
     /** Logs the 1st, 2nd, 4th, 8th and so on of each type, because clients can cause any number, and the first from each place. */
-    void log(String what, Object where, Throwable e) {
+    synchronized void log(String what, Object where, Throwable e) {
         if (maps.hasFault()) {
             return; // The service is not to blame.
         }

@@ -262,12 +262,17 @@ public sealed interface Event {
     /**
      * The service read what {@link Effect.Read} asked for.
      *
-     * @param stamp see {@link dev.quorate.core.message.ReadReply}
-     * @param isPostponed whether the read may succeed later: it has waited for longer than its client does, or the map is damaged
+     * @param stamp see {@link dev.quorate.core.message.ReadReply}; for a local read, the position of the state
+     * @param isPostponed whether the read may succeed later: it has waited for too long, or its map is damaged or replaced
      */
     record ReadDone(RequestId read, SequenceNumber stamp, Result result, boolean isPostponed) implements Event {
         public ReadDone(RequestId read, SequenceNumber stamp, Result result) {
             this(read, stamp, result, false);
+        }
+
+        /** The answer that makes a client have its fast read ordered, or repeat its local read. */
+        public static ReadDone postponed(RequestId read) {
+            return new ReadDone(read, SequenceNumber.ZERO, Result.error(Result.Outcome.SERVICE_FAILED), true);
         }
     }
 

@@ -14,9 +14,11 @@ import dev.quorate.core.StateMap;
 import dev.quorate.core.Versions;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.Bytes;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -31,6 +33,8 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A service whose map spills all the time, in an engine that loses whatever nobody pins. */
 class PinsTest {
@@ -296,5 +300,54 @@ class PinsTest {
             }
         }
         past.forEach(then -> assertThat(entries(then.getKey().get())).isEqualTo(then.getValue()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 4 << 10, Long.MAX_VALUE})
+    void readersKeepTheirVersionsThroughSpillsAndCheckpointsAndNothingAfterwards(long unwrittenBytes) throws Exception {
+        open(unwrittenBytes);
+        map.beginLending();
+        Random random = new Random(unwrittenBytes);
+        Map<MapVersion, List<StateMap.Entry>> read = new LinkedHashMap<>();
+        for (int step = 0; step < 300; step++) {
+            Bytes value = key(step);
+            call(NO_BUDGET, state -> random.longs(20, 0, 2000).forEach(key -> state.put(key(key), value)));
+            if (random.nextInt(5) == 0) {
+                checkpoint();
+                // Each version holds two checkpoints and two spills at most.
+                assertThat(engineBytes())
+                        .isLessThan((1 + 4 * read.size()) * 2 * map.view().bytes() + 4096);
+            }
+            if (read.isEmpty() || (read.size() < 3 && random.nextInt(10) == 0)) {
+                MapVersion version = map.lend();
+                read.put(version, entries(version.tree));
+            } else if (random.nextInt(15) == 0) {
+                MapVersion oldest = read.keySet().iterator().next();
+                assertThat(entries(oldest.tree)).isEqualTo(read.remove(oldest));
+                oldest.close();
+            }
+        }
+        read.keySet().forEach(MapVersion::close);
+        fill(1);
+        MapRoot last = checkpoint();
+        assertThat(engine.nodes()).isEqualTo(nodesOf(last));
+    }
+
+    @Test
+    void aReaderWhoseStateHasBeenReplacedFindsNoDamage() throws Exception {
+        open(0);
+        map.beginLending();
+        fill(1000);
+        checkpoint();
+        MapVersion old = map.lend();
+        call(NO_BUDGET, state -> IntStream.range(0, 1000).forEach(key -> state.put(key(key), key(key))));
+        MapRoot later = checkpoint();
+        assertThat(old.isVoid()).isFalse();
+        var _ = store.install(at, Optional.of(later));
+        store.release(at, List.of());
+
+        assertThatThrownBy(() -> entries(old.tree)).isInstanceOf(UncheckedIOException.class);
+        assertThat(old.isVoid()).isTrue();
+        assertThat(store.isUsable()).isTrue();
     }
 }

@@ -62,16 +62,16 @@ class LocalReadsTest {
     }
 
     @Test
-    void theAnswerIsWholeNamesTheExecutedPositionAndFollowsOneSyncOfTheResults() {
+    void theAnswerIsWholeNamesItsStatesPositionAndFollowsOneSyncOfTheResults() {
         replica.commits(1, batch(replica.request(0, 1, 1, "put"))).whatever();
         replica.executed(1, "ok").whatever();
         replica.on(read(1, 1)).whatever().on(read(2, 1)).whatever();
 
-        replica.on(new Event.ReadDone(id(1), seq(0), FIVE))
+        replica.on(new Event.ReadDone(id(1), seq(1), FIVE))
                 .persistsResults(1)
                 .answersRead(new ReadReply(SELF, id(1), seq(1), Answer.whole(FIVE)))
                 .nothingElse();
-        replica.on(new Event.ReadDone(id(2), seq(0), FIVE))
+        replica.on(new Event.ReadDone(id(2), seq(1), FIVE))
                 .answersRead(new ReadReply(SELF, id(2), seq(1), Answer.whole(FIVE)))
                 .nothingElse();
     }

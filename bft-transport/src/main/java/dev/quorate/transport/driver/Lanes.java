@@ -3,7 +3,8 @@ package dev.quorate.transport.driver;
 import dev.quorate.core.driver.Host;
 import dev.quorate.core.driver.Job;
 import dev.quorate.core.service.LogText;
-import java.util.Optional;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,30 +14,35 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread for each {@linkplain Job.Lane lane} beside that of the rounds. All but the service's start when first needed. Thread-safe. */
+/** The threads of the {@linkplain Job.Lane lanes} beside that of the rounds. All but the service's start when first needed. Thread-safe. */
 final class Lanes {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
     private static final long LONGEST_FAREWELL_SECONDS = 10;
 
+    /** One client may use all but one, and so every core of a usual machine. */
+    static final int READERS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8) + 1;
+
     private final StoreUse storeUse = new StoreUse();
     private final BiConsumer<Job, Throwable> failed;
-    private final LaneThread service;
-    private final LaneThread snapshots;
-    private final LaneThread mapReads;
-    private final LaneThread usig;
+    private final Lane service;
+    private final Lane readers;
+    private final Lane snapshots;
+    private final Lane mapReads;
+    private final Lane usig;
     /** A USIG that hangs must hold up neither the reads of the map nor the closing of the store. */
-    private final LaneThread usigInspections;
+    private final Lane usigInspections;
 
     private volatile boolean stopped;
 
     /** @param failed stops the replica. It does not hear of jobs that {@link #stop} has cut short */
     Lanes(String name, BiConsumer<Job, Throwable> failed) {
         this.failed = failed;
-        service = new LaneThread(name + "-service");
-        snapshots = new LaneThread(name + "-service-snapshot");
-        mapReads = new LaneThread(name + "-service-map-reader");
-        usig = new LaneThread(name + "-usig");
-        usigInspections = new LaneThread(name + "-usig-inspector");
+        service = new Lane(name + "-service");
+        readers = new Lane(name + "-service-reader", READERS);
+        snapshots = new Lane(name + "-service-snapshot");
+        mapReads = new Lane(name + "-service-map-reader");
+        usig = new Lane(name + "-usig");
+        usigInspections = new Lane(name + "-usig-inspector");
     }
 
     /** The service's thread takes over this thread's context, such as its class loader. */
@@ -49,6 +55,7 @@ final class Lanes {
         Executor lane = switch (job.lane()) {
             case ROUNDS -> Runnable::run;
             case SERVICE -> service.executor;
+            case READERS -> readers.executor;
             case SNAPSHOT -> snapshots.executor;
             case MAP_READS -> (job == Job.INSPECT_USIG ? usigInspections : mapReads).executor;
             case USIG -> usig.executor;
@@ -94,6 +101,7 @@ final class Lanes {
             return;
         }
         stopped = true;
+        readers.executor.shutdown();
         snapshots.executor.shutdown();
         mapReads.executor.shutdown();
         snapshots.interrupt();
@@ -116,12 +124,14 @@ final class Lanes {
     }
 
     boolean isServiceThread(Thread thread) {
-        return service.thread == thread;
+        return service.threads.contains(thread) || readers.threads.contains(thread);
     }
 
-    /** After {@link #stop}: waits for the service's thread, and interrupts a service that takes too long. Returns whether it has ended. */
+    /** After {@link #stop}: waits for the service's threads, and interrupts a service that takes too long. Returns whether they have ended. */
     boolean joinService(long timeoutMillis) throws InterruptedException {
-        return service.join(timeoutMillis);
+        readers.interrupt(); // Nobody needs their answers.
+        boolean hasEnded = service.join(timeoutMillis);
+        return readers.join(timeoutMillis) && hasEnded;
     }
 
     /**
@@ -142,32 +152,39 @@ final class Lanes {
         return storeUse.end(timeoutMillis);
     }
 
-    private final class LaneThread {
+    private final class Lane {
         private final ThreadPoolExecutor executor;
-        /** Null until it is needed. */
-        private volatile Thread thread;
+        private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-        private LaneThread(String name) {
-            executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+        private Lane(String name) {
+            this(name, 1);
+        }
+
+        private Lane(String name, int size) {
+            ClassLoader context = Thread.currentThread().getContextClassLoader();
+            executor = new ThreadPoolExecutor(size, size, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread made = Thread.ofPlatform().name(name).daemon().unstarted(task);
-                thread = made;
+                made.setContextClassLoader(context);
+                threads.add(made);
                 return made;
             });
         }
 
         private void interrupt() {
-            Optional.ofNullable(thread).ifPresent(storeUse::interrupt);
+            threads.forEach(storeUse::interrupt);
         }
 
         private boolean join(long timeoutMillis) throws InterruptedException {
             if (!executor.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
                 interrupt();
             }
-            boolean hasEnded = executor.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS);
-            if (hasEnded && thread != null) {
-                thread.join(); // An executor terminates a moment before its thread.
+            if (!executor.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS)) {
+                return false;
             }
-            return hasEnded;
+            for (Thread thread : threads) {
+                thread.join(); // An executor terminates a moment before its threads.
+            }
+            return true;
         }
     }
 }

@@ -61,9 +61,10 @@ final class MethodTimes implements ServiceRunner.CallTimer {
         if (nanos >= SLOW_NANOS) {
             NamedCall call = new NamedCall(operation.sequenceNumber(), operation.client(), method, isFastRead);
             warnings.log(note -> LOG.warn(
-                    "Slow call: {} took {} ms, and all other calls waited{}",
+                    "Slow call: {} took {} ms{}{}",
                     call,
                     TimeUnit.NANOSECONDS.toMillis(nanos),
+                    isFastRead ? "" : ", and all other calls waited",
                     note));
             if (ModuleLayer.boot().findModule("jdk.jfr").isPresent()) {
                 SlowCall.record(call, nanos);

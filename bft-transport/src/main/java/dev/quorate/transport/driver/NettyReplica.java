@@ -221,6 +221,11 @@ public final class NettyReplica implements ControlledReplica {
         }
 
         @Override
+        public int readers() {
+            return Lanes.READERS;
+        }
+
+        @Override
         public Runnable admit(Event result) {
             return results.admit(result);
         }
@@ -389,11 +394,12 @@ public final class NettyReplica implements ControlledReplica {
                     LogText.of(cause.getMessage()));
             end(cause);
         } else {
-            if (job == Job.CALL && cause instanceof Error) {
+            if ((job == Job.CALL || job == Job.READ) && cause instanceof Error) {
                 boolean ignored = Thread.interrupted(); // If the service has left this flag, no file could be written.
                 files.halted("its service threw " + cause.getClass().getName()
                         + driver.service()
                                 .runningCall()
+                                .filter(_ -> job == Job.CALL)
                                 .map(call -> " in " + call)
                                 .orElse(""));
             }

@@ -55,8 +55,8 @@ import java.util.function.ToDoubleFunction;
  * }</pre>
  *
  * <p>The object's state consists of its fields, except {@code transient} ones. Keep growing data in a {@link StoredMap},
- * {@link StoredSet}, {@link StoredQueue} or {@link StoredValue}, which helper classes may own, too. One thread at a time calls the object, so it needs no locks. A
- * call that throws changes nothing.
+ * {@link StoredSet}, {@link StoredQueue} or {@link StoredValue}, which helper classes may own, too. One thread at a time calls an instance, so it needs no locks:
+ * reads that are not ordered run on instances of their own. A call that throws changes nothing.
  *
  * <p>Parameters, results, exceptions and fields must have types that are encoded identically on every machine: numbers, strings,
  * times, {@code byte[]}, enums, records, and collections, maps and {@code Optional} of these. Other types are refused when the
@@ -85,14 +85,15 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
         serviceMap().reserved().revealAlways(); // The objects see only their collections.
         serviceMap().checkRestoredWith(objects::requireReadable);
         serviceMap().watchEarlierCallsWith(objects::firstChangedIn);
+        serviceMap().readWith(new ObjectCopies(this));
     }
 
     /**
      * Replicates an object that needs nothing but its state.
      *
      * @param type the interface that clients call
-     * @param object creates an instance in its initial state; called immediately, for each restored state, and to roll back a
-     *     call
+     * @param object creates an instance in its initial state; called immediately, for each restored state, to roll back a
+     *     call, and for each thread that answers reads
      * @throws UnfitException if it cannot be replicated; the message names each offending method and field
      */
     public static <T> ObjectService of(Class<T> type, Supplier<? extends T> object) {
@@ -112,14 +113,14 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
      * }</pre>
      */
     public <T> ObjectService and(Class<T> type, Supplier<? extends T> object) {
-        objects.add(type, object);
+        objects.add(type, object, _ -> object.get());
         return this;
     }
 
     /** Replicates another object that needs the {@link Agreed} values. */
     public <T> ObjectService and(Class<T> type, Function<? super Agreed, ? extends T> object) {
-        Supplier<T> made = () -> object.apply(objects.agreed());
-        return and(type, made);
+        objects.add(type, object, object);
+        return this;
     }
 
     /**
@@ -371,6 +372,13 @@ public sealed class ObjectService extends MapService permits PredictingObjects {
     final void simulate(SimulatedCalls calls, Set<String> succeeded) {
         objects.simulate(succeeded);
         simulated = calls;
+    }
+
+    /** A service for a reader, with new instances of the objects. On any thread. */
+    final ObjectService copy() {
+        ObjectService copy = new ObjectService(objects.copy());
+        copy.simulated = simulated == null ? null : new SimulatedCalls(copy, simulated.twin(), simulated.workload());
+        return copy;
     }
 
     final ObjectTimers timers() {

@@ -81,7 +81,7 @@ final class SimCluster implements Operator.Machines {
 
     private boolean tooManyWrongClocks;
 
-    /** @param reads which operations of correct clients need not be ordered */
+    /** @param reads which operations change nothing */
     SimCluster(
             World world,
             Keyring keyring,
@@ -372,7 +372,8 @@ final class SimCluster implements Operator.Machines {
 
     private void addClient(ClientId id) {
         if (id.value() < plan.clients().size()) {
-            SimClient client = new SimClient(world, id, plan.clients().get(id.value()), generator, reads);
+            SimClient client = new SimClient(
+                    world, id, plan.clients().get(id.value()), generator, read -> plan.fastReads() && reads.test(read));
             if (plan.has(Feature.CHECKPOINT_REQUESTS)) {
                 client.askForCheckpoints();
             }
@@ -382,7 +383,7 @@ final class SimCluster implements Operator.Machines {
                     .flatMap(MapPlan::shape)
                     .ifPresent(client::watch);
             if (plan.has(Feature.LOCAL_READS)) {
-                client.readLocally(SimService::isRead);
+                client.readLocally(reads);
             }
             if (plan.service().hasTimersAndReceipts()) {
                 client.askForReceipts();

@@ -381,13 +381,8 @@ public final class Simulation {
         List<Checker> checkers = checkers(world, plan);
         checkers.forEach(world::check);
         watcher.accept(world);
-        SimCluster cluster = new SimCluster(
-                world,
-                keyring,
-                plan,
-                operations,
-                operation -> plan.fastReads() && reads.test(operation),
-                faultyOperations.orElse(operations));
+        SimCluster cluster =
+                new SimCluster(world, keyring, plan, operations, reads, faultyOperations.orElse(operations));
         application.ifPresent(own -> own.start(world, plan, cluster.activeClients()));
         new Run(world, plan, cluster).execute(!mild);
         return result(world, plan, checkers);

@@ -42,8 +42,8 @@ public final class LocalAnswers {
     }
 
     /**
-     * Returns whether the service may be given a read now, and otherwise tells the client why not. The service works in order, so the
-     * read follows all scheduled batches.
+     * Returns whether the service may be given a read now, and otherwise tells the client why not. The read will see
+     * all scheduled batches.
      *
      * @param after the number of the session's request that the read must see
      */
@@ -82,8 +82,7 @@ public final class LocalAnswers {
             refuse(done.read(), obstacle.get());
         } else {
             replay.syncResults();
-            uploads.send(
-                    done.read(), new ReadReply(self, done.read(), execution.executed(), Answer.whole(done.result())));
+            uploads.send(done.read(), new ReadReply(self, done.read(), done.stamp(), Answer.whole(done.result())));
         }
     }
 

@@ -19,12 +19,14 @@ import dev.quorate.core.smr.execution.ReplayCheck;
 import dev.quorate.core.smr.request.Uploads;
 import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.smr.state.TestImages;
+import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The states from which a replica serves no local read. */
 class LocalAnswersTest extends TestParts {
@@ -96,5 +98,20 @@ class LocalAnswersTest extends TestParts {
 
         assertRefused(Obstacle.BETWEEN_EPOCHS);
         assertResultWithheld(Obstacle.BETWEEN_EPOCHS);
+    }
+
+    /** A reader may still be in the state before, which may have been wrong. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadThatOutlastsItsStateIsNotAnswered(boolean isInstalled) {
+        FastReads reads = new FastReads(keys.config(), null, local, parts.execution, parts.effects, () -> mode);
+        Verified<Read> read = keys.clientSealer(0).seal(new Read(READ, Bytes.EMPTY));
+        assertThat(step(() -> reads.onRead(read)).of(Effect.Read.class)).hasSize(1);
+        if (isInstalled) {
+            reads.onInstalled();
+        } else {
+            parts.execution.beginInstall(seq(4), state("a"));
+        }
+        assertAnswer(() -> reads.onDone(new Event.ReadDone(READ, seq(0), Result.ok(Bytes.EMPTY))), Obstacle.BUSY);
     }
 }

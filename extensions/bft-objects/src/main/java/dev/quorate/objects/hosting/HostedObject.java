@@ -59,6 +59,9 @@ public final class HostedObject {
     private SequenceNumber lastCalled = SequenceNumber.ZERO;
     private SequenceNumber fieldsChangedAt = SequenceNumber.ZERO;
 
+    /** When a plain field may have changed last. Unlike {@link #fieldsChangedAt}, this trusts no checksum. */
+    private SequenceNumber fieldsTouchedAt = SequenceNumber.ZERO;
+
     /** Null unless a log is being rehearsed. */
     private List<String> earlierCalls;
 
@@ -92,7 +95,7 @@ public final class HostedObject {
         this.stored = new StoredFields(name(), since(), parts, tables);
         stored.bind(object);
         this.state = fields.initial(object);
-        ObjectCheck.require(type, object, helpers);
+        ObjectCheck.require(type, parts);
     }
 
     private Object create() {
@@ -329,7 +332,10 @@ public final class HostedObject {
 
     /** Takes the plain fields as the last good state, and does not roll back if that fails. */
     void keep() {
-        if (state.settle(inForce, fieldChanges) && fields.mayCacheElements()) {
+        PlainState.Frozen before = state.share();
+        boolean isReplaced = state.settle(inForce, fieldChanges);
+        fieldsTouchedAt = state.share().isSameAs(before) ? fieldsTouchedAt : lastCalled;
+        if (isReplaced && fields.mayCacheElements()) {
             renew(); // Otherwise a cache would go on using elements that are no longer in the state.
         }
     }
@@ -424,6 +430,32 @@ public final class HostedObject {
         return state.freeze();
     }
 
+    /** The plain fields at one position, for readers. */
+    record Shared(PlainState.Frozen state, SequenceNumber touchedAt) {}
+
+    Shared share() {
+        return new Shared(state.share(), fieldsTouchedAt);
+    }
+
+    /** Gives a reader's object the plain fields of the service's. */
+    void adopt(Shared shared) throws IOException {
+        undoStrayChanges();
+        state = shared.state().copyTo(state);
+        fieldsTouchedAt = shared.touchedAt();
+        enter(inForce, false); // Until its first call, the service's object does not know the version in effect.
+    }
+
+    SequenceNumber fieldsTouchedAt() {
+        return fieldsTouchedAt;
+    }
+
+    /** See {@link ObjectCheck#sharedStateOf}. */
+    Optional<String> sharedState(Object factory) {
+        return fields.sharedContainer()
+                .map(field -> "all instances share the collection in " + field)
+                .or(() -> ObjectCheck.sharedStateOf(type, state.object(), factory));
+    }
+
     /** See {@link PlainState#presentBytes}. */
     SortedMap<String, Bytes> presentBytes() throws IOException {
         return state.presentBytes();
@@ -432,10 +464,12 @@ public final class HostedObject {
     /** Returns to the initial state. */
     void reset() {
         state = fields.initial(bound());
+        fieldsTouchedAt = SequenceNumber.ZERO;
     }
 
     void read(SnapshotReader in) throws IOException {
         state = fields.read(bound(), in);
+        fieldsTouchedAt = SequenceNumber.ZERO;
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.quorate.core.Versions;
 import dev.quorate.core.map.ServiceMap;
 import dev.quorate.core.map.UncontainedError;
 import dev.quorate.crypto.Bytes;
+import dev.quorate.objects.Agreed;
 import dev.quorate.objects.Guarded;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.ReadOnly;
@@ -40,7 +41,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,8 +53,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The objects of an {@link ObjectService}: hands each call to its object, and writes and restores their plain fields. */
@@ -68,6 +72,12 @@ public final class HostedObjects {
     private final IdentityHashMap<Signature, HostedObject> targets = new IdentityHashMap<>();
 
     private final Set<String> keptIfTooLarge = new TreeSet<>();
+
+    /** The steps that have added the objects and the journal's rules. */
+    private final List<Consumer<HostedObjects>> recipe = new ArrayList<>();
+
+    /** The user's factories, by the names of their objects. */
+    private final SortedMap<String, Object> factories = new TreeMap<>();
 
     private ServiceMap map;
 
@@ -110,18 +120,22 @@ public final class HostedObjects {
         serve(new HostedObject(Declarations.class, () -> new Catalogue(tables), tables, this::onFieldChanged));
     }
 
-    public void add(Class<?> type, Supplier<?> object) {
+    /** @param factory what the user has passed, and {@code object} calls */
+    public void add(Class<?> type, Object factory, Function<? super Agreed, ?> object) {
         if (objects.containsKey(Names.of(type))) {
             throw new UnfitException("two interfaces are named " + Names.of(type) + ": rename one");
         }
-        HostedObject hosted = new HostedObject(type, object, tables, this::onFieldChanged);
+        HostedObject hosted = new HostedObject(type, () -> object.apply(current), tables, this::onFieldChanged);
         objects.put(hosted.name(), hosted);
         serve(hosted);
         areMarksChecked = false;
+        factories.put(hosted.name(), factory);
+        recipe.add(copy -> copy.add(type, factory, object));
     }
 
     public void add(JournalRules rules) {
         recorder.rules().add(rules);
+        recipe.add(copy -> copy.add(rules));
         areMarksChecked = false;
     }
 
@@ -223,17 +237,28 @@ public final class HostedObjects {
     public ReadResult read(Operation operation, StateMap state) throws Exception {
         Optional<PageRead> page = PageRead.of(operation);
         if (page.isPresent()) {
-            return ReadResult.of(answer(page.get(), operation, state), lastChanged);
+            return stamped(answer(page.get(), operation, state), all());
         }
         Call call = admit(operation, state, CallMode.FAST_READ);
         if (!call.signature().isReadOnly()) {
             throw new UnsupportedOperationException(call.signature() + " is not @ReadOnly");
         }
+        Stream<HostedObject> target = Stream.of(targets.get(call.signature()));
         try {
-            return ReadResult.of(run(call, operation, state, CallMode.FAST_READ), lastChanged);
+            return stamped(run(call, operation, state, CallMode.FAST_READ), target);
         } catch (HostedObject.Declared e) {
-            return ReadResult.of(e.reply, lastChanged);
+            return stamped(e.reply, target);
         }
+    }
+
+    /** A reader knows which entries it has read, so writes to others leave its stamp alone. Plain fields count as a whole. */
+    private ReadResult stamped(byte[] reply, Stream<HostedObject> reached) {
+        SequenceNumber stamp = map.finishStamp()
+                .map(entries -> reached.map(HostedObject::fieldsTouchedAt)
+                        .reduce(entries, BinaryOperator.maxBy(Comparator.<SequenceNumber>naturalOrder())))
+                .filter(lastChanged::isAfter)
+                .orElse(lastChanged);
+        return ReadResult.of(reply, stamp);
     }
 
     private byte[] answer(PageRead page, Operation operation, StateMap state) throws OperationRefusedException {
@@ -297,7 +322,7 @@ public final class HostedObjects {
             byte[] reply = code.call();
             tables.flush();
             // Throws if the code has swallowed the end of its budget, while its fields can be undone.
-            var _ = state.size();
+            map.requireBudgetKept();
             return reply;
         } finally {
             tables.end();
@@ -496,6 +521,41 @@ public final class HostedObjects {
 
     public Description description() {
         return new Description(objects, methods, tables, recorder);
+    }
+
+    // --- readers
+
+    /** See {@link ServiceCopies#sharedState}. */
+    public Optional<String> sharedState() {
+        return all().flatMap(object -> object.sharedState(factories.get(object.name())).stream())
+                .findFirst();
+    }
+
+    /** New instances of the same objects, for a reader. On any thread. */
+    public HostedObjects copy() {
+        HostedObjects copy = new HostedObjects(tables.bridge());
+        recipe.forEach(step -> step.accept(copy));
+        copy.succeeded = succeeded;
+        return copy;
+    }
+
+    /** The state outside the map, at one position. */
+    @FunctionalInterface
+    public interface SharedFields {
+        /** On the reader's thread. */
+        void copyTo(HostedObjects reader) throws IOException;
+    }
+
+    public SharedFields shareFields() {
+        SequenceNumber changed = lastChanged;
+        List<HostedObject.Shared> fields = all().map(HostedObject::share).toList();
+        return reader -> {
+            reader.lastChanged = changed;
+            Iterator<HostedObject.Shared> next = fields.iterator();
+            for (HostedObject object : reader.objects.values()) {
+                object.adopt(next.next());
+            }
+        };
     }
 
     // --- simulations

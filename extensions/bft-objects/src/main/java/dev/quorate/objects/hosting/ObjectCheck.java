@@ -13,6 +13,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -21,8 +22,14 @@ public final class ObjectCheck {
     private ObjectCheck() {}
 
     /** Checks an object in its initial state. */
-    static void require(Class<?> type, Object object, List<Object> helpers) {
-        require(object, type, () -> entryPoints(type, object, helpers));
+    static void require(Class<?> type, List<Part> parts) {
+        require(parts.getFirst().example(), type, () -> entryPoints(type, parts));
+    }
+
+    /** See {@link ServiceCheck#sharedStateOf}. */
+    static Optional<String> sharedStateOf(Class<?> type, Object object, Object factory) {
+        return ServiceCheck.sharedStateOf(
+                object, factory, () -> entryPoints(type, Part.allOf(object)), field -> field.trySetAccessible());
     }
 
     /** Checks the type of a prediction, which every replica decodes. */
@@ -42,7 +49,7 @@ public final class ObjectCheck {
                 });
     }
 
-    private static EntryPoints entryPoints(Class<?> type, Object object, List<Object> helpers) {
+    private static EntryPoints entryPoints(Class<?> type, List<Part> parts) {
         ValueCode values = new ValueCode();
         List<Class<?>> exceptions = new ArrayList<>();
         for (Signature signature : Signature.of(type)) {
@@ -53,7 +60,7 @@ public final class ObjectCheck {
             values.add(method.getGenericReturnType());
             exceptions.addAll(List.of(method.getExceptionTypes()));
         }
-        for (Part part : Part.allOf(object)) {
+        for (Part part : parts) {
             for (Field field : part.fields()) {
                 if (!Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())) {
                     values.add(field.getGenericType(), field);
@@ -61,8 +68,9 @@ public final class ObjectCheck {
             }
         }
         List<Class<?>> interfaces = Stream.<Class<?>>of(type, Guarded.class, Migrating.class)
-                .filter(each -> each.isInstance(object))
+                .filter(each -> each.isInstance(parts.getFirst().example()))
                 .toList();
+        List<Object> helpers = parts.stream().skip(1).map(Part::example).toList();
         return new EntryPoints(interfaces, values.types(), values.code(), exceptions, helpers);
     }
 }

@@ -46,6 +46,9 @@ public final class PlainState {
     /** For each field. Replaced as a whole, because views share it. */
     private Saved[] saved;
 
+    /** What a reader's object has {@linkplain Frozen#copyTo copied} last; null for any other object. */
+    private Saved[] original;
+
     private PlainState(IntFunction<List<StateField>> forms, List<StateField> fields, Object object) {
         this.forms = forms;
         this.fields = fields;
@@ -279,6 +282,56 @@ public final class PlainState {
                         field.equals(fields.get(i)) ? contents : field.none().with(contents.detached()), out);
             }
         };
+    }
+
+    /** The last good state, for readers. */
+    public Frozen share() {
+        return new Frozen(this);
+    }
+
+    /** A last good state, which any thread may copy. */
+    public static final class Frozen {
+        private final IntFunction<List<StateField>> forms;
+        private final List<StateField> fields;
+        private final Saved[] saved;
+
+        private Frozen(PlainState state) {
+            forms = state.forms;
+            fields = state.fields;
+            saved = state.saved;
+        }
+
+        /** Whether it is certain to hold what an earlier one held. */
+        public boolean isSameAs(Frozen earlier) {
+            return fields.equals(earlier.fields)
+                    && IntStream.range(0, saved.length).allMatch(i -> isSame(i, earlier.saved));
+        }
+
+        private boolean isSame(int field, Saved[] earlier) {
+            return saved[field].contents().equals(earlier[field].contents());
+        }
+
+        /**
+         * Gives this state to a reader's object, which must be in its own last good state. Fills only the fields that have changed
+         * since its last copy, and shares only immutable elements.
+         */
+        public PlainState copyTo(PlainState reader) throws IOException {
+            boolean isUpdate = reader.original != null && fields.equals(reader.fields);
+            Contents[] copies = new Contents[saved.length];
+            for (int i = 0; i < copies.length; i++) {
+                if (!isUpdate || !isSame(i, reader.original)) {
+                    copies[i] = fields.get(i).none().with(saved[i].contents().detached());
+                }
+            }
+            PlainState state = new PlainState(forms, fields, reader.object);
+            state.fill(i -> copies[i] == null ? null : copies[i].elements());
+            for (int i = 0; i < copies.length; i++) {
+                state.saved[i] =
+                        copies[i] == null ? reader.saved[i] : fields.get(i).track(state.object, copies[i]);
+            }
+            state.original = saved;
+            return state;
+        }
     }
 
     /** For simulations: the bytes of what each field holds now, by its label. */

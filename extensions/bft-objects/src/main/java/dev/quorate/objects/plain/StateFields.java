@@ -39,6 +39,9 @@ public final class StateFields {
     /** Whether one of them may refer to a mutable element of the state. */
     private boolean mayCacheElements;
 
+    /** A field whose collection is the same one in every instance; null if there is none. */
+    private String sharedContainer;
+
     /**
      * Finds them.
      *
@@ -95,6 +98,9 @@ public final class StateFields {
         requireNew(example, other);
         if (field instanceof ContainerField) {
             requireOwn(field.field(), example);
+            if (owner.isInstance(other) && Access.get(field.field(), example) == Access.get(field.field(), other)) {
+                sharedContainer = field.label();
+            }
         }
         Names.requireNotDropped(owner, field.name());
         if (forms.putIfAbsent(field.name(), Version.forms(field.since(), field::in)) != null) {
@@ -184,6 +190,11 @@ public final class StateFields {
         }
         ContainerClasses.requireRestorable(value);
         return Optional.of(new ContainerField(field, elements, value instanceof Map));
+    }
+
+    /** A field whose collection all instances share, so that filling one instance would change the others. */
+    public Optional<String> sharedContainer() {
+        return Optional.ofNullable(sharedContainer);
     }
 
     /** Whether the object has transient fields. */

@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 
 /**
  * A local read reaches only the chosen replica, and only that one's answer counts. If the replica is correct, the answer is what the
- * service by itself gives at its position. That position covers the session's completed calls and local reads, and every call that an
- * earlier answer of this replica has covered, even before a crash.
+ * service by itself gives at its position. That position covers the session's completed calls and local reads, and every call that this
+ * replica's answers had covered when it admitted the read, even before a crash. Reads that overlap may end in any order.
  */
 public final class LocalReadsChecker implements Checker {
     private record Session(ClientId client, long id) {}
@@ -47,6 +47,8 @@ public final class LocalReadsChecker implements Checker {
     private record Call(Session session, long ticket) {}
 
     private record Question(ClientEvent.ReadLocally wish, SequenceNumber notBefore) {}
+
+    private record Admission(ReplicaId replica, RequestId read) {}
 
     private record Answer(RequestId read, Bytes operation, Result result) {}
 
@@ -62,6 +64,7 @@ public final class LocalReadsChecker implements Checker {
     // Looked up only, never iterated over.
     private final Map<RequestId, SequenceNumber> positions = new HashMap<>();
     private final Map<Session, SequenceNumber> seen = new HashMap<>();
+    private final Map<Admission, SequenceNumber> servedBefore = new HashMap<>();
     private final Set<ReadReply> ofCorrectReplicas = new HashSet<>();
 
     /** @param services makes a service in its initial state */
@@ -83,14 +86,17 @@ public final class LocalReadsChecker implements Checker {
             done.request().map(positions::get).ifPresent(at -> see(new Session(done.client(), done.session()), at));
         } else if (observation instanceof Observation.ClientHandled step) {
             return handled(step);
+        } else if (observation instanceof Observation.Applied step && step.effect() instanceof Effect.Read read) {
+            servedBefore.put(new Admission(step.replica(), read.read()), servedBy(step.replica()));
         } else if (observation instanceof Observation.Applied step
                 && step.effect() instanceof Effect.SendToClient send
                 && send.reply().message() instanceof ReadReply reply
                 && Read.isLocal(reply.read())
                 && reply.obstacle().isEmpty()) {
             ofCorrectReplicas.add(reply);
-            SequenceNumber earlier = served.getOrDefault(step.replica(), SequenceNumber.ZERO);
-            served.put(step.replica(), withCalls.floor(reply.stamp()));
+            SequenceNumber earlier =
+                    servedBefore.getOrDefault(new Admission(step.replica(), reply.read()), servedBy(step.replica()));
+            served.merge(step.replica(), withCalls.floor(reply.stamp()), LocalReadsChecker::later);
             if (earlier.isAfter(reply.stamp())) {
                 return violation(step.replica() + " answers at " + reply.stamp() + ", but has served " + earlier);
             }
@@ -99,7 +105,15 @@ public final class LocalReadsChecker implements Checker {
     }
 
     private void see(Session session, SequenceNumber at) {
-        seen.merge(session, at, (one, other) -> one.isAfter(other) ? one : other);
+        seen.merge(session, at, LocalReadsChecker::later);
+    }
+
+    private static SequenceNumber later(SequenceNumber one, SequenceNumber other) {
+        return one.isAfter(other) ? one : other;
+    }
+
+    private SequenceNumber servedBy(ReplicaId replica) {
+        return served.getOrDefault(replica, SequenceNumber.ZERO);
     }
 
     private Optional<Violation> handled(Observation.ClientHandled step) {

@@ -141,10 +141,7 @@ public enum Feature {
     ARBITRARY_HEURISTICS(percent(10).builtIn()),
 
     /** After half of their calls, correct clients also read from one replica, which may be a Byzantine one. */
-    LOCAL_READS(percent(25)
-            .needsServedLevel()
-            .ofRegisters()
-            .excludes("true-local-reads cannot judge a revised history", OPERATORS)),
+    LOCAL_READS(percent(25).needsServedLevel().excludes("true-local-reads cannot judge a revised history", OPERATORS)),
     /** A quarter of the correct calls have 17 to 40 KiB, so their clients reserve turns. */
     BULK_CALLS(percent(18).ofRegisters()),
     /** Some or all replicas have 1 to 100 Mbit/s in each direction. */

@@ -20,6 +20,11 @@ final class VirtualLanes {
     /** The share of the work on a map that may take as long as a snapshot, so that other lanes overtake it. */
     private static final double SLOW_MAP_WORK = 0.1;
 
+    /** The share of the readers' reads that may outlast checkpoints, a state transfer or an epoch. */
+    private static final double LONG_READS = 0.1;
+
+    private static final int SNAPSHOTS_IN_A_LONG_READ = 50;
+
     private static final long REFILL_POLL_NANOS = 20_000_000;
 
     private final World world;
@@ -33,6 +38,9 @@ final class VirtualLanes {
     /** The steps that wait until the service stops hanging. */
     private final Deque<Runnable> hung = new ArrayDeque<>();
 
+    private long checkpoints;
+    private long installs;
+
     VirtualLanes(World world, SimReplica replica, ProcessRun process, Randomness random) {
         this.world = world;
         this.replica = replica;
@@ -44,10 +52,13 @@ final class VirtualLanes {
     void run(Job job, Host.Step step) {
         Runnable atOnce = () -> perform(job, step, Runnable::run);
         Runnable onDisk = () -> perform(job, step, this::afterDisk);
+        checkpoints += job == Job.KEEP_SNAPSHOT ? 1 : 0;
+        installs += job == Job.KEEP_INSTALLED_STATE ? 1 : 0;
         switch (job) {
             case RENEW_USIG, ENTER_EPOCH -> atOnce.run();
             case WRITE_LOG, KEEP_INSTALLED_STATE, KEEP_SNAPSHOT -> onDisk.run();
             case CALL -> inService(random.between(0, timing.maxExecutionNanos()), () -> call(step));
+            case READ -> read(step);
             case INSTALL_STATE -> inService(random.between(0, timing.maxSnapshotNanos()), atOnce);
             case TAKE_SNAPSHOT, CLOSE_SNAPSHOT -> inService(0, atOnce);
             case STORE_MAP ->
@@ -113,6 +124,23 @@ final class VirtualLanes {
         after(
                 untilCounted,
                 () -> perform(Job.CERTIFY, step, then -> after(nanos - untilCounted, () -> answer.accept(then))));
+    }
+
+    /** A read begins late, so it finds its state as old as a long read leaves it. */
+    private void read(Host.Step step) {
+        long checkpointsBefore = checkpoints;
+        long installsBefore = installs;
+        long longest = random.chance(LONG_READS)
+                ? SNAPSHOTS_IN_A_LONG_READ * timing.maxSnapshotNanos()
+                : timing.maxExecutionNanos();
+        inService(random.between(0, longest), () -> {
+            if (installs > installsBefore) {
+                replica.reached(Situation.READ_OUTLASTS_INSTALL);
+            } else if (checkpoints > checkpointsBefore + 1) {
+                replica.reached(Situation.READ_OUTLASTS_CHECKPOINTS);
+            }
+            perform(Job.READ, step, process::afterSpentTime);
+        });
     }
 
     private long mapNanos() {

@@ -148,6 +148,9 @@ public enum Situation {
     RECEIPT("client gets a receipt"),
     RECEIPT_FOLLOWS_KEYS("receipt leads from the first configuration to other keys"),
 
+    // --- readers
+    READ_OUTLASTS_CHECKPOINTS("reader's state is two checkpoints old"),
+    READ_OUTLASTS_INSTALL("reader's state has been replaced by a fetched one, or in a new epoch"),
     // --- applications
     PROCESS_CRASHES("application's process crashes"),
     PROCESS_CLOSES("application closes its client while threads use it"),

@@ -1,0 +1,132 @@
+package dev.quorate.core.map;
+
+import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.StateMap;
+import dev.quorate.crypto.Bytes;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Follows one read through a version of the map, and finds the position since which nothing that it has looked at has changed. That
+ * includes absent keys, but not the part of a range at which it has not arrived. For one thread.
+ */
+final class ReadStamp {
+    private final RecentWrites writes;
+    private final SequenceNumber position;
+    private final List<Walk> walks = new ArrayList<>();
+    private SequenceNumber latest;
+
+    ReadStamp(RecentWrites writes, SequenceNumber position) {
+        writes.sort();
+        this.writes = writes;
+        this.position = position;
+        latest = writes.since();
+    }
+
+    /** The stamp of what has been read through {@link #watch}. */
+    SequenceNumber finish() {
+        walks.forEach(Walk::note);
+        return latest;
+    }
+
+    private void note(Bytes first, Optional<Bytes> last, boolean includesLast) {
+        if (last.filter(end -> end.compareTo(first) < 0).isEmpty()) {
+            SequenceNumber written = writes.lastWrite(first, last, includesLast, position);
+            latest = written.isAfter(latest) ? written : latest;
+        }
+    }
+
+    StateMap watch(StateMap map) {
+        return new Watched(map);
+    }
+
+    private final class Watched implements StateMap {
+        private final StateMap map;
+
+        private Watched(StateMap map) {
+            this.map = map;
+        }
+
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            note(key, Optional.of(key), true);
+            return map.get(key);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            map.put(key, value);
+        }
+
+        @Override
+        public boolean delete(Bytes key) {
+            return map.delete(key);
+        }
+
+        @Override
+        public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
+            Iterable<Entry> entries = map.range(from, to);
+            return () -> new Walk(entries.iterator(), from, to, false);
+        }
+
+        @Override
+        public Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
+            Iterable<Entry> entries = map.descending(from, to);
+            return () -> new Walk(entries.iterator(), from, to, true);
+        }
+
+        @Override
+        public long size() {
+            note(Bytes.EMPTY, Optional.empty(), false);
+            return map.size();
+        }
+
+        @Override
+        public long bytes() {
+            note(Bytes.EMPTY, Optional.empty(), false);
+            return map.bytes();
+        }
+    }
+
+    private final class Walk implements Iterator<StateMap.Entry> {
+        private final Iterator<StateMap.Entry> entries;
+        private final Bytes from;
+        private final Optional<Bytes> to;
+        private final boolean descends;
+
+        /** The key that was taken last; null while the read may depend on any of the remaining range. */
+        private Bytes reached;
+
+        private Walk(Iterator<StateMap.Entry> entries, Bytes from, Optional<Bytes> to, boolean descends) {
+            this.entries = entries;
+            this.from = from;
+            this.to = to;
+            this.descends = descends;
+            walks.add(this);
+        }
+
+        @Override
+        public boolean hasNext() {
+            reached = null;
+            return entries.hasNext();
+        }
+
+        @Override
+        public StateMap.Entry next() {
+            reached = null;
+            StateMap.Entry entry = entries.next();
+            reached = entry.key();
+            return entry;
+        }
+
+        private void note() {
+            if (reached == null || descends) {
+                ReadStamp.this.note(reached == null ? from : reached, to, false);
+            } else {
+                ReadStamp.this.note(from, Optional.of(reached), true);
+            }
+        }
+    }
+}
