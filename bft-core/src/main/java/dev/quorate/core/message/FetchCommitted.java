@@ -12,7 +12,10 @@ public record FetchCommitted(ReplicaId replica, SequenceNumber after) implements
      */
     static final long PROBES = 1L << 61;
 
-    /** The first position that encodes an announcement, above those of all probes. */
+    /** The first position that encodes a report, above those of all probes. */
+    private static final long REPORTS = PROBES + (1L << 58);
+
+    /** The first position that encodes an announcement, above those of all reports. */
     private static final long ANNOUNCEMENTS = PROBES + (1L << 59);
 
     /**
@@ -21,6 +24,21 @@ public record FetchCommitted(ReplicaId replica, SequenceNumber after) implements
      */
     public static FetchCommitted announcing(ReplicaId primary, long bytes) {
         return new FetchCommitted(primary, new SequenceNumber(ANNOUNCEMENTS + bytes));
+    }
+
+    /**
+     * Tells the primary that this backup's service is behind. Earlier releases take this for a probe.
+     *
+     * @param running the position that the service is executing; 0 once it has caught up
+     */
+    public static FetchCommitted reporting(ReplicaId backup, long running) {
+        return new FetchCommitted(backup, new SequenceNumber(REPORTS + running));
+    }
+
+    /** Empty unless this {@linkplain #reporting reports} a service's progress. */
+    public OptionalLong reportedPosition() {
+        long running = after.value() - REPORTS;
+        return running >= 0 && after.value() < ANNOUNCEMENTS ? OptionalLong.of(running) : OptionalLong.empty();
     }
 
     /** A request that only measures a round trip. */

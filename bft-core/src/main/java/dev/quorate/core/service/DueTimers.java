@@ -82,7 +82,7 @@ public final class DueTimers {
 
     /** A batch has room for two full turns. After that, each other client still gets one timer, so no group of clients can shut it out. */
     private boolean hasTurn(ClientId client) {
-        int fullTurn = turn.rules().limits().get(Limit.TIMERS_PER_BATCH);
+        int fullTurn = turn.length();
         return !failed.contains(client) && unpaid.getOrDefault(client, 0) < (allUnpaid < 2 * fullTurn ? fullTurn : 1);
     }
 

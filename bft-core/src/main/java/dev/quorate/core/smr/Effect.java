@@ -3,6 +3,7 @@ package dev.quorate.core.smr;
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
@@ -130,7 +131,19 @@ public sealed interface Effect {
         }
 
         /** What the operations of a batch's timers are made of. */
-        public record TimerTurn(AgreedValues agreed, CallRules rules, Map<ClientId, String> revokedNames) {}
+        public record TimerTurn(
+                AgreedValues agreed, CallRules rules, Map<ClientId, String> revokedNames, int proposed) {
+            /** A full turn. */
+            public TimerTurn(AgreedValues agreed, CallRules rules, Map<ClientId, String> revokedNames) {
+                this(agreed, rules, revokedNames, 0);
+            }
+
+            /** How many timers of one client may fire: the limit, or fewer if the primary has proposed that. */
+            public int length() {
+                int limit = rules.limits().get(Limit.TIMERS_PER_BATCH);
+                return proposed == 0 ? limit : Math.min(limit, proposed);
+            }
+        }
     }
 
     /** Let the service read, after everything that was given to it before. */

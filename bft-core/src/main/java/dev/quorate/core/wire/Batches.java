@@ -35,22 +35,33 @@ public final class Batches {
      * @param prediction what its service predicted
      */
     public static Batch of(List<Verified<Request>> requests, long timeMillis, Bytes secret, Bytes prediction) {
+        return of(requests, timeMillis, secret, prediction, 0);
+    }
+
+    /** The same, with a {@linkplain ProposedValues#timerTurn turn for timers}. */
+    public static Batch of(
+            List<Verified<Request>> requests, long timeMillis, Bytes secret, Bytes prediction, int timerTurn) {
         return requests.isEmpty()
                 ? NULL_BATCH
                 : encode(
                         Optional.empty(),
                         requests,
-                        new ProposedValues(timeMillis, seed(requests, timeMillis, secret), prediction));
+                        new ProposedValues(timeMillis, seed(requests, timeMillis, secret), prediction, timerTurn));
     }
 
     /** The pulse for a position. Its seed differs from that of another position's pulse, even in the same millisecond. */
     public static Batch pulse(SequenceNumber at, long timeMillis, Bytes secret) {
+        return pulse(at, timeMillis, secret, 0);
+    }
+
+    /** The same, with a {@linkplain ProposedValues#timerTurn turn for timers}. */
+    public static Batch pulse(SequenceNumber at, long timeMillis, Bytes secret, int timerTurn) {
         byte[] place = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(timeMillis)
                 .putLong(at.value())
                 .array();
         Bytes seed = Digest.sha256(SEED_DOMAIN, secret.unsafeArray(), place).toBytes();
-        return encode(Optional.empty(), List.of(), new ProposedValues(timeMillis, seed, Bytes.EMPTY));
+        return encode(Optional.empty(), List.of(), new ProposedValues(timeMillis, seed, Bytes.EMPTY, timerTurn));
     }
 
     /** A batch that holds a replica's message instead of client requests. */

@@ -13,7 +13,7 @@ import dev.quorate.core.message.MessageType;
 /** The shapes of everything in {@code quorate.proto}; a test compares them with the schema. */
 final class Shapes {
     static final WireShape ENVELOPE = new WireShape(BYTES, UINT32, UINT32, UINT64, BYTES, BYTES, BYTES);
-    static final WireShape BATCH = new WireShape(UINT64, BYTES, BYTES, REPEATED_BYTES);
+    static final WireShape BATCH = new WireShape(UINT64, BYTES, BYTES, REPEATED_BYTES, UINT32);
 
     private static final WireShape REQUEST = new WireShape(UINT64, UINT64, BYTES, UINT32, UINT32, UINT64);
     private static final WireShape READ = new WireShape(UINT64, UINT64, BYTES, UINT64);

@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.map.ChangedKeys;
 import dev.quorate.core.map.Writes;
 import dev.quorate.core.message.Batch;
+import dev.quorate.core.message.FetchCommitted;
 import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.ReqViewChange;
+import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.smr.Event;
 import dev.quorate.crypto.Bytes;
@@ -156,7 +160,104 @@ class SlowServiceStepsTest {
 
     @Test
     void oneLongCallRestrainsNobody() {
-        assertThat(aheadAfterABatch(0, 3_000, true)).isEqualTo(65);
+        assertThat(aheadAfterABatch(0, 3_000, true)).isEqualTo(33);
+    }
+
+    /** Returns how many calls client 0 gets ahead at once, with a long record of cheap ones. */
+    private int aheadOfCheapClient() {
+        int before = proposed.size();
+        send(0, 100);
+        executeAllInstantly();
+        return proposed.stream()
+                .skip(before)
+                .mapToInt(batch -> batch.requests().size())
+                .max()
+                .orElseThrow();
+    }
+
+    @Test
+    void cheapCallsEarnFewAheadUntilTheOtherClientsHaveBeenIdleForLong() {
+        send(1, 1);
+        executeAllInstantly();
+        assertThat(aheadOfCheapClient()).isEqualTo(33);
+
+        primary.afterTicks(290);
+        assertThat(aheadOfCheapClient()).isEqualTo(33);
+
+        primary.afterTicks(10);
+        assertThat(aheadOfCheapClient()).isEqualTo(65);
+    }
+
+    @Test
+    void aClientThatOnlyReadsIsANeighbour() {
+        primary.on(new Read(new RequestId(new ClientId(1), 1, Read.FIRST_LOCAL), Bytes.EMPTY))
+                .whatever();
+
+        assertThat(aheadOfCheapClient()).isEqualTo(33);
+    }
+
+    private List<Integer> report(int backup, long running) {
+        primary.on(FetchCommitted.reporting(new ReplicaId(backup), running));
+        return proposals();
+    }
+
+    @Test
+    void callsStayAheadUntilAQuorumHasExecutedThem() {
+        send(0, 100);
+        execute(20);
+        report(1, 2);
+        assertThat(execute(20)).as("one backup may lie").containsExactly(3);
+
+        report(2, 3);
+        assertThat(execute(20)).isEmpty();
+        assertThat(execute(20)).isEmpty();
+
+        assertThat(report(2, 4)).containsExactly(3);
+        assertThat(report(2, 0)).containsExactly(3);
+    }
+
+    @Test
+    void thePrimaryWaitsForBackupsThatReportLateUntilTheirReportsExpire() {
+        send(0, 10);
+        executeAllInstantly();
+        report(1, 1);
+        report(2, 1);
+
+        assertThat(send(1, 1)).isEmpty();
+        primary.afterTicks(3).on(TICK);
+        assertThat(proposals()).containsExactly(1);
+    }
+
+    @Test
+    void oneSlowBackupCountsIfAnotherIsGone() {
+        send(0, 1);
+        executeAllInstantly();
+        report(1, 1);
+        primary.on(new Event.PeerDisconnected(new ReplicaId(2))).whatever();
+
+        assertThat(send(1, 1)).isEmpty();
+        assertThat(report(1, 0)).containsExactly(1);
+    }
+
+    private static List<Long> reportsOf(Steps backup) {
+        return backup.sent(FetchCommitted.class).stream()
+                .flatMap(fetch -> fetch.reportedPosition().stream().boxed())
+                .toList();
+    }
+
+    @Test
+    void aBackupReportsItsProgressOnlyWhileItsServiceIsBehind() {
+        Steps backup = Steps.backup(1);
+        for (int at = 1; at <= 3; at++) {
+            backup.commits(at, batch(backup.request(0, at, "x"))).whatever();
+        }
+
+        assertThat(reportsOf(backup.executed(1, "y"))).isEmpty();
+        assertThat(reportsOf(backup.on(TICK))).isEmpty();
+        assertThat(reportsOf(backup.on(TICK))).containsExactly(2L);
+        assertThat(reportsOf(backup.executed(2, "y"))).containsExactly(3L);
+        assertThat(reportsOf(backup.executed(3, "y"))).containsExactly(0L);
+        assertThat(reportsOf(backup.on(TICK))).isEmpty();
     }
 
     @Test

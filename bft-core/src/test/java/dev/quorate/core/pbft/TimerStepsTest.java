@@ -2,7 +2,6 @@ package dev.quorate.core.pbft;
 
 import static dev.quorate.core.pbft.Steps.TICK;
 import static dev.quorate.core.pbft.Steps.batch;
-import static dev.quorate.core.pbft.Steps.batchAt;
 import static dev.quorate.core.pbft.Steps.bytes;
 import static dev.quorate.core.pbft.Steps.prePrepare;
 import static dev.quorate.core.pbft.Steps.seq;
@@ -54,14 +53,15 @@ class TimerStepsTest {
 
     private static Steps withTimer(Steps replica) {
         Verified<Request> call = replica.request(0, 1, "set");
-        replica.on(call).whatever().commits(1, batch(call)).whatever();
+        Batch batch = proposals(replica.on(call)).stream().findFirst().orElse(batch(call));
+        replica.whatever().commits(1, batch).whatever();
         return replica.on(new Event.Executed(
                         seq(1), List.of(Result.ok(Bytes.EMPTY)), ChangedKeys.NONE, false, List.of(), DEADLINE))
                 .whatever();
     }
 
     private static Batch pulse(long at, long millis) {
-        return Batches.pulse(seq(at), millis, Bytes.EMPTY);
+        return Batches.pulse(seq(at), millis, Bytes.EMPTY, 1);
     }
 
     private static Event executed(long at, boolean hasFired, long nextDeadline) {
@@ -93,6 +93,18 @@ class TimerStepsTest {
         assertThat(proposals(overdue(Steps.of(0, keys)).drained())).isEmpty();
         assertThat(suspectsWithin(overdue(Steps.of(1, keys)), 8 * TIMEOUT_TICKS))
                 .isFalse();
+    }
+
+    @Test
+    void theFirstTurnOfABacklogIsShortFromLevel9() {
+        ConfigAndKeys keys = ConfigAndKeys.pbft(4);
+
+        assertThat(proposals(overdue(Steps.of(0, keys)).drained()))
+                .extracting(pulse -> pulse.values().timerTurn())
+                .containsExactly(1);
+        assertThat(proposals(overdue(Steps.of(0, keys.atLevel(8))).drained()))
+                .extracting(pulse -> pulse.values().timerTurn())
+                .containsExactly(0);
     }
 
     private static Steps overdue(int id, int timersPerBatch) {
@@ -133,10 +145,11 @@ class TimerStepsTest {
     void onlyABacklogGetsSeveralPulsesInAStatusInterval() {
         Steps primary = withTimer(0).clock(DEADLINE).drained().whatever();
         primary.commits(2, pulse(2, DEADLINE)).whatever();
-        assertThat(proposals(primary.on(executed(2, true, DEADLINE)))).containsExactly(pulse(3, DEADLINE));
-        primary.commits(3, pulse(3, DEADLINE)).whatever().clock(DEADLINE + 5);
+        Batch longer = Batches.pulse(seq(3), DEADLINE, Bytes.EMPTY, 4);
+        assertThat(proposals(primary.on(executed(2, true, DEADLINE)))).containsExactly(longer);
+        primary.commits(3, longer).whatever().clock(DEADLINE + 5);
         assertThat(proposals(primary.on(executed(3, true, DEADLINE + 1)))).isEmpty();
-        assertThat(proposals(primary.on(TICK))).containsExactly(pulse(4, DEADLINE + 5));
+        assertThat(proposals(primary.on(TICK))).containsExactly(Batches.pulse(seq(4), DEADLINE + 5, Bytes.EMPTY, 4));
         assertThat(pulse(2, DEADLINE).values().seed())
                 .isNotEqualTo(pulse(3, DEADLINE).values().seed());
     }
@@ -145,7 +158,8 @@ class TimerStepsTest {
     void aBatchWithCallsNeedsNoPulse() {
         Steps primary = withTimer(0).clock(DEADLINE);
         Verified<Request> call = primary.request(0, 2, "any");
-        assertThat(proposals(primary.on(call))).containsExactly(batchAt(DEADLINE, "", call));
+        assertThat(proposals(primary.on(call)))
+                .containsExactly(Batches.of(List.of(call), DEADLINE, Bytes.EMPTY, Bytes.EMPTY, 1));
     }
 
     @Test

@@ -56,6 +56,7 @@ class MapTimersTest {
     private SequenceNumber position = SequenceNumber.ZERO;
     private CallRules rules = RULES;
     private ClientId caller = SETTER;
+    private int proposedTurn;
 
     /** "KEY MILLIS" sets a timer, and "KEY" cancels it. The keys "again", "fail" and "halt" do what they say. */
     private final class Reminders extends MapService {
@@ -100,7 +101,7 @@ class MapTimersTest {
                         position,
                         operations,
                         OptionalInt.empty(),
-                        Optional.of(new Effect.Execute.TimerTurn(agreed, rules, Map.of()))),
+                        Optional.of(new Effect.Execute.TimerTurn(agreed, rules, Map.of(), proposedTurn))),
                 early -> {});
     }
 
@@ -274,6 +275,18 @@ class MapTimersTest {
         fired.clear();
         at(millis, calls);
         return fired.stream().map(key -> key.substring(0, 1)).collect(Collectors.joining());
+    }
+
+    @Test
+    void thePrimaryCanShortenATurnButNotLengthenIt() {
+        useTurnsOf(3);
+        setMany(1, 20, 1);
+        setMany(2, 20, 2);
+
+        proposedTurn = 1;
+        assertThat(List.of(firedAt(2), firedAt(2, "x"))).containsExactly("12", "122");
+        proposedTurn = 4;
+        assertThat(firedAt(2)).isEqualTo("111222");
     }
 
     @Test

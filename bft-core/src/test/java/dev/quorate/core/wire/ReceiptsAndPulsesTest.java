@@ -91,6 +91,24 @@ class ReceiptsAndPulsesTest {
     }
 
     @Test
+    void aBatchMayShortenTheTurnOfTimersFromLevel9() {
+        PrePrepare pulse = proposal(0, 0, 1, Batches.pulse(new SequenceNumber(1), 5, Bytes.EMPTY, 3));
+        ConfigAndKeys old = CLUSTER.atLevel(8);
+
+        assertThat(((PrePrepare) accepted(validated(pulse)))
+                        .batch()
+                        .orElseThrow()
+                        .values()
+                        .timerTurn())
+                .isEqualTo(3);
+        assertThat(rejected(WireFixture.validator(old.config())
+                        .validate(old.replicaSealer(0).seal(pulse).frame(), senderOf(pulse))))
+                .isEqualTo(RejectionReason.MALFORMED);
+        assertThat(rejected(validated(proposalOf(List.of(), new ProposedValues(5, DIGEST.toBytes(), Bytes.EMPTY, -1)))))
+                .isEqualTo(RejectionReason.MALFORMED);
+    }
+
+    @Test
     void aPulseHasNoPrediction() {
         PrePrepare predicting = proposalOf(List.of(), new ProposedValues(5, DIGEST.toBytes(), text("p")));
 

@@ -330,7 +330,8 @@ public final class Execution {
                 operations,
                 epochEnd.migrationAt(at),
                 firesTimers
-                        ? Optional.of(new Effect.Execute.TimerTurn(agreed, rules, retention.names()))
+                        ? Optional.of(new Effect.Execute.TimerTurn(
+                                agreed, rules, retention.names(), batch.values().timerTurn()))
                         : Optional.empty()));
     }
 

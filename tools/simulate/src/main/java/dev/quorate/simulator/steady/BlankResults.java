@@ -45,11 +45,16 @@ record BlankResults(int bytes) implements ReplicatedService {
 
     /** Each call of the given size sets timers that are due at once. */
     static final class WithTimers extends MapService {
-        private final MapTimers timers = new MapTimers(this, Bytes.fromHex("fe"), (timer, state) -> {});
+        private final MapTimers timers;
         private final int callBytes;
         private final int timersPerCall;
 
         WithTimers(int callBytes, int timersPerCall) {
+            this(callBytes, timersPerCall, (_, _) -> {});
+        }
+
+        WithTimers(int callBytes, int timersPerCall, MapTimers.Handler handler) {
+            this.timers = new MapTimers(this, Bytes.fromHex("fe"), handler);
             this.timersPerCall = timersPerCall;
             this.callBytes = callBytes;
         }

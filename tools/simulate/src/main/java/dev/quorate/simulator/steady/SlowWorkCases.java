@@ -7,7 +7,10 @@ import static dev.quorate.simulator.steady.SiteCases.NO_FAILURE;
 import static dev.quorate.simulator.steady.SiteCases.scripted;
 import static dev.quorate.simulator.steady.Testbed.MILLI;
 
+import dev.quorate.core.OperationRefusedException;
+import dev.quorate.core.timer.MapTimers;
 import dev.quorate.simulator.node.Members;
+import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,6 +61,22 @@ final class SlowWorkCases {
                         NO_FAILURE,
                         Figure.RATE.atLeast(3.5)),
                 scripted(
+                        "service-costly-burst",
+                        busy(1, 512),
+                        SlowWorkCases::withCostlyBurst,
+                        NO_FAILURE,
+                        Figure.LONGEST_WAIT.atMost(4_500)),
+                scripted(
+                        "service-faster-primary",
+                        busy(12, 64),
+                        SlowWorkCases::withFasterPrimary,
+                        NO_FAILURE,
+                        Figure.LONGEST_WAIT.atMost(2_500)),
+                timers("service-costly-timers", 1_000, (_, _) -> {}),
+                timers("service-failing-timers", 200, (_, _) -> {
+                    throw new OperationRefusedException("on purpose");
+                }),
+                scripted(
                         "service-read-flood",
                         busy(12, 16),
                         SlowWorkCases::floodWithReads,
@@ -102,6 +121,17 @@ final class SlowWorkCases {
             run.setCallMillis(millis);
             besideNeighbour(run, 30, 60);
         };
+    }
+
+    /** One client sets 64 timers that are due at once, and leaves. */
+    private static Case timers(String name, int millis, MapTimers.Handler handler) {
+        Trial trial =
+                new Trial.AtSites(busy(0, 1), () -> new BlankResults.WithTimers(CALL_BYTES + 2, 64, handler), run -> {
+                    run.testbed().world().workTimes().setCalls(call -> call.isTimer() ? millis * MILLI : 0);
+                    run.testbed().faultyClient().sendAtOnce(1, CALL_BYTES + 2);
+                    besideNeighbour(run, 0, 40);
+                });
+        return scripted(name, trial, NO_FAILURE, Figure.LONGEST_WAIT.atMost(3 * millis));
     }
 
     private static Case signers(String name, Deployment deployment, Consumer<SiteRun> script, Goal goal) {
@@ -159,6 +189,27 @@ final class SlowWorkCases {
         run.keepClients(1);
         run.testbed().faultyClient().sendCheapThenCostly(CALL_BYTES, 5_000 * MILLI);
         besideNeighbour(run, 0, 60);
+    }
+
+    /** A correct client's calls are free for two seconds, and then take 100 ms. */
+    private static void withCostlyBurst(SiteRun run) {
+        run.testbed().after(2_000 * MILLI, () -> run.setCallMillis(100));
+        besideNeighbour(run, 0, 30);
+    }
+
+    /** The services of the backups stand still for three quarters of the time. */
+    private static void withFasterPrimary(SiteRun run) {
+        Testbed testbed = run.testbed();
+        testbed.every(400 * MILLI, () -> {
+            for (SimReplica replica : testbed.replicas()) {
+                if (replica.id().value() != testbed.primary()) {
+                    replica.hangService();
+                    testbed.after(300 * MILLI, replica::resumeService);
+                }
+            }
+        });
+        run.setCallMillis(20);
+        besideNeighbour(run, 0, 40);
     }
 
     private static void floodWithReads(SiteRun run) {

@@ -4,7 +4,9 @@ import dev.quorate.core.ClientId;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.ReplicaId;
 import dev.quorate.core.SequenceNumber;
+import dev.quorate.core.Versions;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.Stripe;
@@ -42,6 +44,9 @@ public final class Pacing {
     final BlockingRequests blocking;
 
     private final Limits limits;
+    private final boolean shortensTurns;
+    private final TimerTurns timerTurns;
+    private final SlowPeers peers;
     private final Readings readings;
     private final RequestPool pool;
     private final UiBudget budget;
@@ -54,11 +59,15 @@ public final class Pacing {
             Readings readings,
             RequestPool pool,
             ServiceTimes times,
+            SlowPeers peers,
             UiBudget budget,
             CheckpointPolicy checkpointPolicy,
             Synchronizer synchronizer,
             PrimaryMonitor monitor) {
         this.limits = config.limits();
+        this.shortensTurns = config.versions().has(Versions.Feature.SHORT_TIMER_TURNS);
+        this.timerTurns = new TimerTurns(limits);
+        this.peers = peers;
         this.readings = readings;
         this.pool = pool;
         this.budget = budget;
@@ -82,10 +91,20 @@ public final class Pacing {
             return Verdict.WAIT_FOR_REQUESTS;
         } else if (!pipeline.hasRoom()) {
             return Verdict.WAIT_FOR_LINKS;
-        } else if (!ahead.hasRoom()) {
+        } else if (!ahead.hasRoom(peers.executed())) {
             return Verdict.WAIT_FOR_SERVICE;
         }
         return isPaused() ? Verdict.WAIT_FOR_BACKUP : Verdict.PROPOSE;
+    }
+
+    /** The last position for which clients can have their results. */
+    public SequenceNumber executedByQuorum() {
+        return peers.executed();
+    }
+
+    /** The turn of timers in the batch at this position. It is 0, a full turn, where UIs are too scarce for more batches. */
+    public int takeTimerTurn(SequenceNumber at) {
+        return shortensTurns && !budget.excusesWaiting() ? timerTurns.take(at, peers.executed()) : 0;
     }
 
     public boolean isPaused() {
@@ -188,6 +207,20 @@ public final class Pacing {
 
     public void onExecuted(Event.Executed batch) {
         ahead.onExecuted(batch);
+        ahead.release(peers.executed());
+        timerTurns.onExecuted(batch);
+        peers.reportIfBehind();
+    }
+
+    /** A backup has {@linkplain SlowPeers reported} the position that its service is executing. */
+    public void onPeerRunning(ReplicaId peer, long position) {
+        peers.onReport(peer, position);
+        ahead.release(peers.executed());
+    }
+
+    /** A client has asked for a read that is not ordered. It may wait for the service, too. */
+    public void onRead(ClientId client) {
+        ahead.onActive(client);
     }
 
     /** A backup has reported its position. */
@@ -202,6 +235,8 @@ public final class Pacing {
 
     /** A status interval has passed. */
     public void onTick(SequenceNumber executed) {
+        peers.onTick();
+        ahead.release(peers.executed());
         catchUpPause.onTick(executed);
         drain.onTick();
         blocking.onTick();

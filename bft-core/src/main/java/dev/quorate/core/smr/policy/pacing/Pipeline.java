@@ -84,6 +84,10 @@ final class Pipeline {
     }
 
     /** The shortest time in which a proposal was lately ordered. */
+    long bestMillis() {
+        return bestMillis;
+    }
+
     long bestNanos() {
         return bestMillis * NANOS_PER_MILLI;
     }

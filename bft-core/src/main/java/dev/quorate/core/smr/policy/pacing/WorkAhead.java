@@ -9,18 +9,20 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Readings;
 import dev.quorate.core.smr.policy.admission.RequestPool;
 import dev.quorate.core.smr.policy.admission.ServiceTimes;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The calls that are proposed or ordered, and that this replica's service has yet to execute (docs/internals/slow-services.md).
- * A primary keeps just enough of them to keep the service busy. The others wait in the pool, where clients take turns, and pay
- * for the time that they have used. Times are in nanoseconds.
+ * The calls that are proposed or ordered, and that the services of {@linkplain SlowPeers a quorum} have yet to execute
+ * (docs/internals/slow-services.md). A primary keeps just enough of them to keep the services busy. The others wait in the pool, where
+ * clients take turns, and pay for the time that they have used. Times are in nanoseconds.
  *
  * <p>Bound: the calls of one window.
  */
@@ -29,6 +31,15 @@ final class WorkAhead {
     private static final int LEADS_IN_A_RETRY = 4;
     /** While UIs are scarce, a batch holds this many leads, so that each UI orders more calls. */
     private static final int SCARCE_LEADS = 8;
+
+    /**
+     * The most calls that a client has ahead while others are active, plus one for each millisecond that ordering takes. Without this, the
+     * neighbour's calls fail in the row {@code service-costly-burst}, and without the addition, {@code service-far-away} loses its rate.
+     */
+    private static final int SHARED_CALLS = 32;
+
+    /** A client counts as active for this multiple of {@code clientTimeoutMillis} after its last call. */
+    private static final int ACTIVE_TIMEOUTS = 3;
 
     private static final class Position {
         private final Map<ClientId, Integer> calls = new TreeMap<>();
@@ -44,12 +55,18 @@ final class WorkAhead {
     private final Readings readings;
     private final BooleanSupplier areUisScarce;
     private final long leadNanos;
-    /** The most calls that a client can have ahead, however cheap they seem: a full pipeline, and one batch in the service. */
-    private final long mostCalls;
+    private final long activeTicks;
 
     private final NavigableMap<SequenceNumber, Position> positions = new TreeMap<>();
     private final Map<ClientId, Integer> calls = new TreeMap<>();
     private long nanos;
+
+    /** The positions up to this one are forgotten. */
+    private SequenceNumber released = SequenceNumber.ZERO;
+
+    /** The two clients that were active last, each with the tick at which that ends. The latest is last. */
+    private final SequencedMap<ClientId, Long> activeUntil = new LinkedHashMap<>();
+
     /**
      * The time spent on timers in the last batch that ran the service. During a backlog, the next batch fires as many. Without this,
      * batches of cheap calls would look free, as in the row {@code service-timer-backlog}.
@@ -69,15 +86,17 @@ final class WorkAhead {
         this.pipeline = pipeline;
         this.readings = readings;
         this.leadNanos = limits.period(Limit.CLIENT_RETRY).toNanos() / LEADS_IN_A_RETRY;
-        this.mostCalls = (pipeline.deepest() + 1L) * limits.get(Limit.MAX_BATCH_REQUESTS);
+        this.activeTicks = ACTIVE_TIMEOUTS * limits.ticks(Limit.CLIENT_TIMEOUT);
     }
 
     /**
      * Whether the primary may propose another batch. Two fit: the next must be ordered before the service has finished this one. However
      * cheap they seem, no more fit than a full pipeline and one in the service, because each may fire timers.
+     *
+     * @param executed by a quorum. Slow backups report late, and first have to execute what is forgotten here
      */
-    boolean hasRoom() {
-        return nanos < 2 * batchNanos() && positions.size() <= pipeline.deepest();
+    boolean hasRoom(SequenceNumber executed) {
+        return !released.isAfter(executed) && nanos < 2 * batchNanos() && positions.size() <= pipeline.deepest();
     }
 
     private long batchNanos() {
@@ -85,8 +104,27 @@ final class WorkAhead {
     }
 
     boolean holdsBack(ClientId client) {
-        long allowed = times.callsAhead(client, leadNanos, readings.wallClockMillis());
-        return calls.getOrDefault(client, 0) >= Math.min(mostCalls, allowed);
+        int ahead = calls.getOrDefault(client, 0);
+        return ahead >= times.callsAhead(client, leadNanos, readings.wallClockMillis())
+                || (ahead >= SHARED_CALLS + pipeline.bestMillis()
+                        && hasNeighbours(client)
+                        && !areUisScarce.getAsBoolean());
+    }
+
+    private boolean hasNeighbours(ClientId client) {
+        for (Map.Entry<ClientId, Long> active : activeUntil.entrySet()) {
+            if (!active.getKey().equals(client) && readings.ticks() < active.getValue()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void onActive(ClientId client) {
+        activeUntil.putLast(client, readings.ticks() + activeTicks);
+        if (activeUntil.size() > 2) {
+            activeUntil.pollFirstEntry();
+        }
     }
 
     /** Adds a request to the primary's next batch, unless the batch holds enough work. Calls get at least as much time as timers. */
@@ -106,6 +144,7 @@ final class WorkAhead {
     private Position add(SequenceNumber at, ClientId client) {
         Position batch = positions.computeIfAbsent(at, first -> new Position());
         long more = times.nanos(client) + (batch.calls.isEmpty() ? timerNanos : 0);
+        onActive(client);
         batch.calls.merge(client, 1, Integer::sum);
         calls.merge(client, 1, Integer::sum);
         batch.nanos += more;
@@ -139,14 +178,24 @@ final class WorkAhead {
             if (hasKeptOthersWaiting(client, times.usage(client).totalNanos() - before)) {
                 times.restrain(client, counted, readings.wallClockMillis());
             }
-            if (count.equals(calls.get(client)) && !pool.has(client)) {
-                times.onPause(client, readings.wallClockMillis());
-            }
         });
         if (!done.calls.isEmpty() || batch.hasFiredTimers()) {
             timerNanos = spent.timerNanos();
         }
-        forget(positions.headMap(batch.sequenceNumber(), true));
+    }
+
+    /** A quorum has executed the positions up to this one. */
+    void release(SequenceNumber executed) {
+        released = executed.isAfter(released) ? executed : released;
+        while (!positions.isEmpty() && !positions.firstKey().isAfter(executed)) {
+            Position done = positions.pollFirstEntry().getValue();
+            done.calls.forEach((client, count) -> {
+                if (count.equals(calls.get(client)) && !pool.has(client)) {
+                    times.onPause(client, readings.wallClockMillis());
+                }
+            });
+            empty(done);
+        }
     }
 
     private long longest(Event.Spent spent, ClientId client) {
@@ -169,6 +218,7 @@ final class WorkAhead {
 
     /** Forgets all positions but those after {@code executed} and up to {@code last}. */
     void retain(SequenceNumber executed, SequenceNumber last) {
+        released = executed;
         forget(positions.headMap(executed, true));
         forget(positions.tailMap(last, false));
     }
