@@ -63,12 +63,14 @@ public interface BftClient extends AutoCloseable {
     }
 
     /**
-     * Submits a read-only operation. If the cluster enables {@code fastReads}, the replicas answer without consensus, and the
-     * operation is ordered only if their answers differ because of a concurrent write or a faulty replica. The read is
+     * Submits a read-only operation. With {@code fastReads}, which new clusters have, the replicas answer without consensus, and the
+     * operation is ordered if their answers differ because of a concurrent write or a faulty replica. The read is
      * linearizable either way. Without {@code fastReads}, this method is equivalent to {@link #invoke}.
      *
-     * <p>A read may overtake this client's own pending operations. It must not change anything, because the client may retry it
-     * if the replicas have evicted its session or result.
+     * <p>A read sees this client's earlier writes, even unfinished ones, and none of its later ones. So it is ordered while such a
+     * write is unfinished, and later writes wait for it. Fast reads may overtake each other.
+     *
+     * <p>It must not change anything, because the client may retry it if the replicas have evicted its session or result.
      *
      * @param operation not null, at most {@code maxOperationBytes} long; copied
      * @throws IllegalArgumentException if it is too long

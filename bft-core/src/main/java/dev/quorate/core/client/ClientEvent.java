@@ -19,13 +19,18 @@ import java.util.Optional;
 
 /** An input to the client protocol. */
 public sealed interface ClientEvent {
+    /** A call that may become a request. */
+    sealed interface Submission extends ClientEvent {
+        long ticket();
+    }
+
     /**
      * The caller wants an operation executed.
      *
      * @param ticket names the invocation in {@link ClientEffect.Complete} and {@link ClientEffect.Fail}; unique
      * @param onlyReads whether it is harmless to execute twice
      */
-    record Invoke(long ticket, Bytes operation, Request.Kind kind, boolean onlyReads) implements ClientEvent {
+    record Invoke(long ticket, Bytes operation, Request.Kind kind, boolean onlyReads) implements Submission {
         public Invoke(long ticket, Bytes operation, Request.Kind kind) {
             this(ticket, operation, kind, false);
         }
@@ -36,8 +41,8 @@ public sealed interface ClientEvent {
         }
     }
 
-    /** Several invocations whose requests share a signature. */
-    record InvokeAll(List<Invoke> invocations) implements ClientEvent {
+    /** Several calls whose requests share a signature. */
+    record InvokeAll(List<? extends Submission> invocations) implements ClientEvent {
         public InvokeAll {
             invocations = List.copyOf(invocations);
         }
@@ -49,8 +54,16 @@ public sealed interface ClientEvent {
     /** The client closes, and frees its session if it can. This ends like an {@link Invoke}, within a second. */
     record Close(long ticket) implements ClientEvent {}
 
-    /** The caller wants a read-only operation answered; otherwise like {@link Invoke}. */
-    record Read(long ticket, Bytes operation) implements ClientEvent {}
+    /**
+     * The caller wants a read-only operation answered; otherwise like {@link Invoke}.
+     *
+     * @param isIndependent whether it may overtake the session's writes, and they may overtake it
+     */
+    record Read(long ticket, Bytes operation, boolean isIndependent) implements Submission {
+        public Read(long ticket, Bytes operation) {
+            this(ticket, operation, false);
+        }
+    }
 
     /**
      * The caller wants one replica's answer. It ends like an {@link Invoke}.

@@ -5,7 +5,7 @@ import dev.quorate.core.message.ReadReply;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.quorum.QuorumSystem;
 
-/** A client's rules for counting replies. Tests substitute wrong ones to check that the fault is detected. */
+/** A client's rules for counting replies and for keeping its calls in order. Tests substitute wrong ones to check that the fault is detected. */
 public class ClientParts {
     /** {@code w}: how many replicas have to send the same result of a request. */
     public int requestQuorum(QuorumSystem quorums) {
@@ -30,6 +30,16 @@ public class ClientParts {
     /** Whether a fetch asks for a slot. This is a heuristic, so simulations also try arbitrary answers. */
     public boolean asksForSlot(boolean isSlow) {
         return isSlow;
+    }
+
+    /** Whether a read has to be ordered, so that it sees the session's earlier writes. */
+    public boolean ordersRead(boolean followsOpenWrite) {
+        return followsOpenWrite;
+    }
+
+    /** Whether a write has to wait, so that the session's earlier reads do not see it. */
+    public boolean delaysWrite(boolean followsFastRead) {
+        return followsFastRead;
     }
 
     /** Whether two replicas agree about a read. Equal results alone are not enough: a value may change and then change back. */

@@ -58,7 +58,7 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Returns the value of a key, if present. With fast reads, the call skips consensus (see {@link BftClient#read}): it sees
-     * all completed writes, but may miss this client's earlier writes that are still in flight.
+     * all completed writes, and this client's earlier writes that are still in flight.
      */
     public CompletableFuture<Optional<Bytes>> get(Bytes key) {
         return client.read(OperationFormat.encode(new KvOperation.Get(key)))

@@ -28,6 +28,7 @@ import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.core.runtime.ClientCore;
 import dev.quorate.core.runtime.ClientView;
+import dev.quorate.core.runtime.SharedClient;
 import dev.quorate.core.runtime.SigningClient;
 import dev.quorate.core.runtime.TrustedReplicas;
 import dev.quorate.core.wire.Peer;
@@ -65,7 +66,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** A client in production: hands over from the application's threads to the client's event loop. Thread-safe. */
-public final class ClientRuntime implements BftClient, SigningClient {
+public final class ClientRuntime implements BftClient, SigningClient, SharedClient {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     /** A longer wait would overflow a timer. */
     private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
@@ -198,7 +199,16 @@ public final class ClientRuntime implements BftClient, SigningClient {
 
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        return start(operation, !cluster().fastReads(), session::read);
+        return read(operation, false);
+    }
+
+    private CompletableFuture<byte[]> read(byte[] operation, boolean isIndependent) {
+        return start(operation, !cluster().fastReads(), (bytes, result) -> session.read(bytes, isIndependent, result));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> readIndependently(byte[] operation) {
+        return read(operation, true);
     }
 
     @Override

@@ -82,7 +82,7 @@ final class NettySession {
     private final Map<ReplicaId, Connection> connections = new TreeMap<>();
     private final Map<Long, CompletableFuture<byte[]>> invocations = new HashMap<>();
     /** Invocations that start in a moment. */
-    private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
+    private final List<ClientEvent.Submission> gathered = new ArrayList<>();
     /** Connections with unflushed frames. */
     private final Set<Connection> unflushed = new LinkedHashSet<>();
 
@@ -164,9 +164,12 @@ final class NettySession {
         startCancellable(result, ticket -> gather(new ClientEvent.Invoke(ticket, operation, kind, isClosing)));
     }
 
-    private void gather(ClientEvent.Invoke invoke) {
-        gathered.add(invoke);
+    private void gather(ClientEvent.Submission call) {
+        gathered.add(call);
+        boolean needsSignature = call instanceof ClientEvent.Invoke
+                || !driver.core().protocol().config().fastReads();
         if (gathered.size() == 1
+                && needsSignature
                 && invocations.size() > 1
                 && driver.core().sealer().hasExternalKey()) {
             Future<?> _ = loop.schedule(this::startGathered, LINGER_MILLIS, TimeUnit.MILLISECONDS);
@@ -191,15 +194,8 @@ final class NettySession {
         return invocations.computeIfPresent(ticket, (same, result) -> result.isDone() ? null : result) != null;
     }
 
-    void read(Bytes operation, CompletableFuture<byte[]> result) {
-        startCancellable(result, ticket -> {
-            if (driver.core().protocol().config().fastReads()) {
-                handleNext(new ClientEvent.Read(ticket, operation));
-            } else {
-                // Ordered reads share a signature, as writes do.
-                gather(new ClientEvent.Invoke(ticket, operation, Request.Kind.OPERATION, true));
-            }
-        });
+    void read(Bytes operation, boolean isIndependent, CompletableFuture<byte[]> result) {
+        startCancellable(result, ticket -> gather(new ClientEvent.Read(ticket, operation, isIndependent)));
     }
 
     void readLocally(

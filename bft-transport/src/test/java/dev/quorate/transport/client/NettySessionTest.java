@@ -61,7 +61,7 @@ class NettySessionTest {
         loop.execute(() -> driver.invoke(Request.Kind.OPERATION, Bytes.EMPTY, result));
         assertFailed(result);
         CompletableFuture<byte[]> next = new CompletableFuture<>();
-        loop.execute(() -> driver.read(Bytes.EMPTY, next));
+        loop.execute(() -> driver.read(Bytes.EMPTY, false, next));
         assertFailed(next);
         CompletableFuture<ReplicaStatus> inspection = new CompletableFuture<>();
         loop.execute(() -> driver.inspect(new ReplicaId(0), inspection));
@@ -69,7 +69,7 @@ class NettySessionTest {
     }
 
     @Test
-    void orderedReadsThatBeginTogetherShareASignature() throws Exception {
+    void readsThatAreOrderedBehindAWriteShareItsSignature() throws Exception {
         EventLoop loop = loops.next();
         AtomicInteger signatures = new AtomicInteger();
         ClientCore core = core(signatures::incrementAndGet);
@@ -80,8 +80,9 @@ class NettySessionTest {
         CompletableFuture<Integer> counted = new CompletableFuture<>();
 
         loop.execute(() -> {
+            session.invoke(Request.Kind.OPERATION, Bytes.EMPTY, new CompletableFuture<>());
             for (int read = 0; read < 8; read++) {
-                session.read(Bytes.EMPTY, new CompletableFuture<>());
+                session.read(Bytes.EMPTY, false, new CompletableFuture<>());
             }
             // Queued before any timer can be: a session that has waited for a while signs a probe, too.
             loop.execute(() -> counted.complete(signatures.get()));

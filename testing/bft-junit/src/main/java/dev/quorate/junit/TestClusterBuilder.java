@@ -80,7 +80,7 @@ public final class TestClusterBuilder {
         return choices(old -> old.withLimits(limits));
     }
 
-    /** Sets whether fast reads are enabled. Default: false. */
+    /** Sets whether fast reads are enabled. Default: true. */
     public TestClusterBuilder fastReads(boolean allowed) {
         return choices(old -> old.withFastReads(allowed));
     }

@@ -91,7 +91,7 @@ final class IncidentRun {
                 code.application().<Predicate<Bytes>>map(own -> own::isRead).orElse(SimService::isRead);
         Predicate<Bytes> isFastRead = operation -> planned.fastReads() && isRead.test(operation);
         Optional<OperationGenerator> calls = code.application().map(own -> own::nextOperation);
-        place.check(new CallOrderChecker(isFastRead));
+        place.check(new CallOrderChecker());
         return new SimCluster(
                 place,
                 keyring,

@@ -448,9 +448,8 @@ public final class Simulation {
         }
         RunServices wrapped = new RunServices(services, plan);
         Supplier<ReplicatedService> faultless = wrapped::faultless;
-        Predicate<Bytes> isFastRead = operation -> plan.fastReads() && reads.test(operation);
         List<Checker> checkers = new ArrayList<>(Invariants.of(world.members().config(), correct));
-        checkers.add(new CallOrderChecker(isFastRead));
+        checkers.add(new CallOrderChecker());
         checkers.add(new ReceiptsChecker());
         if (plan.has(Feature.CHECKPOINT_REQUESTS)) {
             checkers.add(new CheckpointRequestsChecker());

@@ -37,8 +37,8 @@ public final class Call {
     /** Calls are numbered from 1, in the order in which they are made. */
     public final long number;
 
-    /** Whether it is a read in a cluster with fast reads. */
-    public final boolean mayOvertake;
+    /** Whether it was made as a read. Any other call counts as a write for the session's order. */
+    public final boolean isRead;
 
     private final ClientEvent.Invoke invoke;
     private final long timesOutAt;
@@ -48,10 +48,10 @@ public final class Call {
     private boolean wasOrdered;
     boolean hasTimer;
 
-    Call(long number, ClientEvent.Invoke invoke, boolean mayOvertake, long timesOutAt) {
+    Call(long number, ClientEvent.Invoke invoke, boolean isRead, long timesOutAt) {
         this.number = number;
         this.invoke = invoke;
-        this.mayOvertake = mayOvertake;
+        this.isRead = isRead;
         this.timesOutAt = timesOutAt;
     }
 
@@ -77,9 +77,9 @@ public final class Call {
         return invoke.onlyReads();
     }
 
-    /** Whether its request has to expire. A fast read changes nothing and has no order to keep, and must not wait for the time. */
+    /** Whether its request has to expire. */
     public boolean needsDeadline() {
-        return this != NONE && kind().isCall() && !mayOvertake;
+        return this != NONE && kind().isCall();
     }
 
     /** When it times out, in nanoseconds. */

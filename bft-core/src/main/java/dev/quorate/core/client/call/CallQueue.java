@@ -16,6 +16,8 @@ public final class CallQueue {
     /** Those that may still become fast reads. */
     private final NavigableSet<Call> reads = new TreeSet<>(calls.comparator());
 
+    private int writes;
+
     public int size() {
         return calls.size();
     }
@@ -24,8 +26,12 @@ public final class CallQueue {
         return calls.isEmpty();
     }
 
+    public boolean hasWrite() {
+        return writes > 0;
+    }
+
     public void add(Call call, boolean mayReadFast) {
-        calls.add(call);
+        writes += calls.add(call) && !call.isRead ? 1 : 0;
         if (mayReadFast) {
             reads.add(call);
         }
@@ -33,7 +39,7 @@ public final class CallQueue {
     }
 
     public void remove(Call call) {
-        calls.remove(call);
+        writes -= calls.remove(call) && !call.isRead ? 1 : 0;
         reads.remove(call);
     }
 

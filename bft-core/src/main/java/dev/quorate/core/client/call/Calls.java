@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The open calls of a client. Each begins here, and ends here exactly once. */
@@ -19,6 +21,9 @@ public final class Calls {
     private final CallTimes times;
     private final Map<Long, Call> byNumber = new TreeMap<>();
     private final Map<Long, Call> byTicket = new TreeMap<>();
+    /** The numbers of the reads that hold up the session's writes. */
+    private final Set<Long> ahead = new TreeSet<>();
+
     private long lastNumber;
 
     public Calls(CallTimes times) {
@@ -30,10 +35,10 @@ public final class Calls {
         return add(new Call(++lastNumber, invoke, false, times.now() + timeout));
     }
 
-    public Call open(ClientEvent.Read read, boolean mayOvertake) {
+    public Call open(ClientEvent.Read read) {
         ClientEvent.Invoke invoke =
                 new ClientEvent.Invoke(read.ticket(), read.operation(), Request.Kind.OPERATION, true);
-        return add(new Call(++lastNumber, invoke, mayOvertake, times.now() + times.timeout()));
+        return add(new Call(++lastNumber, invoke, true, times.now() + times.timeout()));
     }
 
     private Call add(Call call) {
@@ -49,6 +54,19 @@ public final class Calls {
             call.hasTimer = true;
             effects.add(new ClientEffect.StartTimer(timer(call), Duration.ofNanos(call.timesOutAt() - times.now())));
         }
+    }
+
+    /** No write may start until this read has ended or is {@linkplain #releaseWritesBehind released}. */
+    public void holdWritesBehind(Call read) {
+        ahead.add(read.number);
+    }
+
+    public void releaseWritesBehind(Call call) {
+        ahead.remove(call.number);
+    }
+
+    public boolean holdsWrites() {
+        return !ahead.isEmpty();
     }
 
     public Optional<Call> withTicket(long ticket) {
@@ -82,6 +100,7 @@ public final class Calls {
             return;
         }
         call.end(effects);
+        releaseWritesBehind(call);
         byNumber.remove(call.number);
         byTicket.remove(call.ticket());
         if (call.hasTimer) {

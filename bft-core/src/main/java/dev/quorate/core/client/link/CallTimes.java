@@ -17,7 +17,7 @@ import java.time.Duration;
  *       up to 8 times {@code clientRetryMillis}.
  *   <li>The body of a large result: a hedge. It then asks the other replicas in turn, first those that replied.
  *   <li>A fast read's first {@code n-f} answers: as for a result. It then asks again; no replica runs the read twice.
- *   <li>Its last {@code f} answers: a hedge, except for replicas that were late and have been silent since. It then has the read
+ *   <li>Its last {@code f} answers: {@link #readHedge}, except for replicas that were late and have been silent since. It then has the read
  *       ordered. While fast reads keep failing, up to 63 in 64 are ordered right away.
  *   <li>The last {@code f} answers to a watch poll: a hedge. It then continues without them.
  * </ul>
@@ -215,5 +215,15 @@ public final class CallTimes {
 
         long ordering = Math.min(usual(), retry); // The last call may have waited for the end of an outage.
         return Duration.ofNanos(Math.min(longestRetry, Math.max(credible(elapsed), ordering)));
+    }
+
+    /**
+     * The hedge of a fast read. A short read that has met a write may well have to be ordered, so it wastes little more time. A long
+     * one would be costly to order, and replicas differ in speed, so its wait grows with it beyond the usual caps.
+     */
+    public long readHedge(long elapsed, boolean hasMetWrite) {
+        return hasMetWrite && elapsed < retry
+                ? elapsed / 4
+                : Math.max(elapsed / 2, hedge(elapsed).toNanos());
     }
 }

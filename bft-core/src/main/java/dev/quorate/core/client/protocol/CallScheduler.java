@@ -22,6 +22,9 @@ import java.util.Optional;
 /**
  * Takes each {@link Call} from state to state, and decides when a queued one may start: see {@link #verdict}. Queued calls start in
  * order, so that none overtakes another.
+ *
+ * <p>Fast reads bypass the queue, so two rules keep them in order with the session's writes (docs/internals/sessions.md): a read is
+ * ordered while an earlier write is unfinished, and a write waits until the earlier reads have ended or become requests.
  */
 final class CallScheduler implements ClientSession.Caller {
     /** How many calls may wait in the client for each one that may be in flight. */
@@ -44,6 +47,8 @@ final class CallScheduler implements ClientSession.Caller {
         WAIT_FOR_ANSWERS,
         /** The session has to learn the agreed time, or to finish the requests with an earlier deadline. */
         WAIT_FOR_DEADLINE,
+        /** It is a write, which a fast read in flight must not see. */
+        WAIT_FOR_READS,
         /** It is bulk, and the session has to reserve a turn. */
         WAIT_FOR_TURN
     }
@@ -85,8 +90,15 @@ final class CallScheduler implements ClientSession.Caller {
     }
 
     void read(ClientEvent.Read read, List<ClientEffect> effects) {
-        Call call = calls.open(read, links.config().fastReads());
-        if (call.mayOvertake && (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer())) {
+        Call call = calls.open(read);
+        boolean followsWrite = !read.isIndependent() && (queue.hasWrite() || session.hasOpenWrite());
+        if (links.parts.ordersRead(followsWrite) || !links.config().fastReads()) {
+            submit(call, false, effects);
+            return;
+        } else if (!read.isIndependent()) {
+            calls.holdWritesBehind(call);
+        }
+        if (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer()) {
             submit(call, true, effects);
         } else if (reads.start(call, effects)) {
             calls.startTimer(call, effects);
@@ -154,7 +166,7 @@ final class CallScheduler implements ClientSession.Caller {
             case SHED -> calls.fail(queue.first(), Reason.OVERLOADED, effects);
             case WAIT_FOR_DEADLINE -> session.askForTime(effects);
             case WAIT_FOR_TURN -> session.reserve(queue.first(), queue.size(), effects);
-            case WAIT, WAIT_FOR_ANSWERS -> {}
+            case WAIT, WAIT_FOR_ANSWERS, WAIT_FOR_READS -> {}
         }
         return verdict == Verdict.START || verdict == Verdict.OVERDUE || verdict == Verdict.SHED;
     }
@@ -175,6 +187,8 @@ final class CallScheduler implements ClientSession.Caller {
             return Verdict.START;
         } else if (queue.first().needsDeadline() && !session.hasDeadline()) {
             return Verdict.WAIT_FOR_DEADLINE;
+        } else if (!queue.first().isRead && links.parts.delaysWrite(calls.holdsWrites())) {
+            return Verdict.WAIT_FOR_READS;
         }
         return session.permits(queue.first()) ? Verdict.START : Verdict.WAIT_FOR_TURN;
     }
@@ -193,6 +207,7 @@ final class CallScheduler implements ClientSession.Caller {
             startFirstRead(effects);
         } else if (session.confirmId(effects)) {
             queue.remove(call);
+            calls.releaseWritesBehind(call);
             // Only now is the level certain, because the client's configuration file may be outdated.
             session.refusal(call)
                     .ifPresentOrElse(refusal -> calls.complete(call, refusal, effects), () -> session.start(call));
@@ -203,9 +218,9 @@ final class CallScheduler implements ClientSession.Caller {
         queue.pollRead().filter(read -> reads.start(read, effects)).ifPresent(queue::remove);
     }
 
-    /** Called after each event, since many kinds of events can make room for answers. */
+    /** Called after each event, since many kinds of events can make room for answers, or end a read. */
     void afterEvent(List<ClientEffect> effects) {
-        if (latest == Verdict.WAIT_FOR_ANSWERS) {
+        if (latest == Verdict.WAIT_FOR_ANSWERS || latest == Verdict.WAIT_FOR_READS) {
             startWaiting(effects);
         }
         // One fast read at a time bypasses a full window or queue, so that reads continue while ordering is stalled.

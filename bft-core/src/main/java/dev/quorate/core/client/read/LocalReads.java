@@ -109,7 +109,7 @@ public final class LocalReads {
     }
 
     public void start(ClientEvent.ReadLocally wish, List<ClientEffect> effects) {
-        Call call = calls.open(new ClientEvent.Read(wish.ticket(), wish.operation()), true);
+        Call call = calls.open(new ClientEvent.Read(wish.ticket(), wish.operation()));
         if (pending.size() >= (long) OPEN_PER_SENT * maxInFlight()) {
             calls.fail(call, Reason.OVERLOADED, effects);
             return;

@@ -113,7 +113,7 @@ class AnswerBudgetTest {
         ClientSteps reader = ClientSteps.withManyFastReads();
         reader.reads(1, "a").whatever();
         reader.repliesToRead(0, 1, 5, BULK).repliesToRead(1, 1, 5, BULK).repliesToRead(2, 1, 5, BULK);
-        IntStream.rangeClosed(2, 17).forEach(ticket -> reader.whatever().reads(ticket, "a"));
+        IntStream.rangeClosed(2, 17).forEach(ticket -> reader.whatever().readsIndependently(ticket, "a"));
         reader.whatever().invokesAll(100, "put", "put", "put", "put").whatever();
 
         List<Request> writes = new ArrayList<>();
@@ -122,7 +122,8 @@ class AnswerBudgetTest {
                 reader.repliesToRead(replica, read, 5, BULK);
                 writes.addAll(ClientSteps.messagesIn(reader.take(), Request.class));
             }
-            writes.addAll(ClientSteps.messagesIn(reader.reads(read + 16, "a").take(), Request.class));
+            writes.addAll(ClientSteps.messagesIn(
+                    reader.readsIndependently(read + 16, "a").take(), Request.class));
             writes.removeIf(request -> request.id().isQuestion());
         }
         assertThat(writes).hasSize(4);
@@ -145,8 +146,11 @@ class AnswerBudgetTest {
                 .invokesAll(2, Collections.nCopies(17, "put").toArray(String[]::new))
                 .whatever();
 
-        reader.reads(19, "b").startsTimer(-19, 10_000).sendsReadToAll(2, "b").whatever();
-        reader.reads(20, "c").startsTimer(-20, 10_000).nothingElse();
+        reader.readsIndependently(19, "b")
+                .startsTimer(-19, 10_000)
+                .sendsReadToAll(2, "b")
+                .whatever();
+        reader.readsIndependently(20, "c").startsTimer(-20, 10_000).nothingElse();
 
         reader.repliesToRead(0, 2, 5, "v").repliesToRead(1, 2, 5, "v").repliesToRead(2, 2, 5, "v");
         reader.stopsReadTimer(2).stopsTimer(-19).completes(19, "v").sendsReadToAll(3, "c");

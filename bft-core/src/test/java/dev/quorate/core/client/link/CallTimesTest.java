@@ -49,7 +49,7 @@ class CallTimesTest {
     }
 
     @Test
-    void aReadThatSpannedAnOutageWaitsForTheLastReplicaNoLongerThanTheBackOff() {
+    void aLongReadWaitsHalfAsLongAgainForTheLastReplica() {
         ClientSteps client = ClientSteps.withFastReads();
         client.reads(11, "a").whatever();
         for (int i = 0; i < 40; i++) {
@@ -58,6 +58,6 @@ class CallTimesTest {
 
         client.repliesToRead(0, 1, 5, "A").repliesToRead(1, 1, 5, "A").repliesToRead(2, 1, 4, "old");
 
-        client.startsReadTimer(1, 800).nothingElse();
+        client.startsReadTimer(1, 2_000).nothingElse();
     }
 }

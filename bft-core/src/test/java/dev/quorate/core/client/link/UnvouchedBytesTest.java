@@ -74,7 +74,7 @@ class UnvouchedBytesTest {
     void fastReadsShareTheLimitWithResults(int results, int kept) {
         ClientSteps client = withUnvouchedResults(ClientSteps.withDeepPipeline(true), results);
         IntStream.rangeClosed(1, 17)
-                .forEach(read -> client.reads(100 + read, "get")
+                .forEach(read -> client.readsIndependently(100 + read, "get")
                         .whatever()
                         .repliesToRead(0, read, 5, LARGE)
                         .whatever());

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads that are not ordered, at the client: n = 4, f = 1, r = w = 3. */
 class FastReadTest {
@@ -189,15 +190,15 @@ class FastReadTest {
     }
 
     @Test
-    void oneReadAtATimeTriesTheFastPathAfterTwoFailuresButNotAfterOne() {
+    void readsSkipTheFastPathAfterTwoFailuresButNotAfterOne() {
         client.reads(11, "get").whatever();
         disagreeOn(1).readTimerFires(1).whatever();
         client.reads(12, "get").sendsReadToAll(2, "get").whatever();
         client.reads(13, "get").sendsReadToAll(3, "get").whatever();
         // Replica 2 was silent, so this read fails without its timer.
-        disagreeOn(2).stopsReadTimer(2).whatever().reads(14, "skipped").whatever();
+        disagreeOn(2).stopsReadTimer(2).whatever();
 
-        assertThat(ClientSteps.messagesIn(client.reads(15, "get").take(), Read.class))
+        assertThat(ClientSteps.messagesIn(client.reads(14, "get").take(), Read.class))
                 .isEmpty();
     }
 
@@ -318,9 +319,15 @@ class FastReadTest {
     @Test
     void theLastReplicaGetsAsLongAgainAsTheOthersTook() {
         client.reads(11, "get").whatever().waits(7);
-        client.repliesToRead(0, 1, 4, "old").repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
+        client.repliesToRead(0, 1, 4, CANNOT_READ).repliesToRead(1, 1, 5, "v").repliesToRead(2, 1, 5, "v");
 
         client.hedgeEndsAfter(7).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
+    }
+
+    @Test
+    void aShortReadThatHasMetAWriteWaitsOnlyAQuarterLonger() {
+        client.reads(11, "get").whatever().waits(8);
+        disagreeOn(1).hedgeEndsAfter(2).stopsReadTimer(1).sends(0, 1, "get").nothingElse();
     }
 
     @ParameterizedTest
@@ -345,8 +352,9 @@ class FastReadTest {
     }
 
     /** Makes one call, whose fast read succeeds or fails if it is tried. Returns whether it was. */
-    private boolean triesFastRead(long ticket, boolean succeeds) {
-        List<ClientEffect> effects = new ArrayList<>(client.reads(ticket, "get").take());
+    private boolean triesFastRead(long ticket, String operation, boolean succeeds) {
+        List<ClientEffect> effects =
+                new ArrayList<>(client.reads(ticket, operation).take());
         Optional<Read> read = sent(effects, Read.class);
         for (int replica = 0; read.isPresent() && replica < 4; replica++) {
             client.repliesToRead(replica, read.get().id().number(), succeeds ? 5 : replica, "v");
@@ -354,8 +362,7 @@ class FastReadTest {
         }
         sent(effects, Request.class)
                 .map(request -> request.id().number())
-                .ifPresent(number ->
-                        client.replies(1, number, "v").replies(2, number, "v").whatever());
+                .ifPresent(number -> client.quorumReplies(number, "v").whatever());
         return read.isPresent();
     }
 
@@ -364,10 +371,21 @@ class FastReadTest {
     }
 
     @Test
-    void repeatedFailuresBackOffFromTheFastPath() {
-        assertThat(LongStream.rangeClosed(1, 200).filter(ticket -> triesFastRead(ticket, false)))
+    void aHotKeyLeavesOtherKeysOnTheFastPath() {
+        LongStream.rangeClosed(1, 200).forEach(ticket -> triesFastRead(ticket, "hot", false));
+
+        assertThat(triesFastRead(201, "quiet", true)).isTrue();
+        assertThat(triesFastRead(202, "hot", false)).isFalse();
+    }
+
+    @ParameterizedTest(name = "{0} operations")
+    @ValueSource(ints = {1, 1000})
+    void repeatedFailuresBackOffFromTheFastPath(int operations) {
+        assertThat(LongStream.rangeClosed(1, 200)
+                        .filter(ticket -> triesFastRead(ticket, "get " + ticket % operations, false)))
                 .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 64L, 128L, 192L);
-        assertThat(LongStream.rangeClosed(201, 258).filter(ticket -> triesFastRead(ticket, true)))
+        assertThat(LongStream.rangeClosed(201, 258)
+                        .filter(ticket -> triesFastRead(ticket, "get " + ticket % operations, true)))
                 .containsExactly(256L, 257L, 258L);
     }
 
@@ -414,7 +432,7 @@ class FastReadTest {
 
     @Test
     void aReadThatCannotBeOrderedEitherFailsOnce() {
-        client.reads(11, "get").whatever();
+        client.readsIndependently(11, "get").whatever();
         for (int i = 0; i < 65 * ClientSteps.MAX_OUTSTANDING; i++) {
             client.invokes(100 + i, "a").whatever();
         }

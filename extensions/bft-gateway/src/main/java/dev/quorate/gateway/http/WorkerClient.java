@@ -8,6 +8,7 @@ import dev.quorate.core.MapChanges;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientView;
+import dev.quorate.core.runtime.SharedClient;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.gateway.api.Futures;
 import dev.quorate.gateway.api.Problem;
@@ -78,7 +79,12 @@ final class WorkerClient extends ClientView {
 
     @Override
     public CompletableFuture<byte[]> read(byte[] operation) {
-        return repeatable(() -> client.read(operation), result -> result.length);
+        // The gateway's callers are unrelated, so one's read must not wait for another's write.
+        return repeatable(
+                () -> client instanceof SharedClient shared
+                        ? shared.readIndependently(operation)
+                        : client.read(operation),
+                result -> result.length);
     }
 
     @Override

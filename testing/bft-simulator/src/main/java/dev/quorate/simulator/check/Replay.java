@@ -1,5 +1,6 @@
 package dev.quorate.simulator.check;
 
+import dev.quorate.core.ClientId;
 import dev.quorate.core.Limits;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReplicatedService;
@@ -12,17 +13,22 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.timer.TimerSource;
 import dev.quorate.simulator.check.ReplayChecker.Answer;
 import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Observation.Invoked.Order;
 import dev.quorate.simulator.observation.Words;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Has a service by itself, without faults, execute what the replicas executed, in their order and with the time, the random numbers and
@@ -32,7 +38,8 @@ import java.util.stream.Collectors;
  *   <li>it answers each operation as every correct replica did, and as the client was told;
  *   <li>nothing was executed before what had been answered when its client asked;
  *   <li>each read without ordering was right after some batch: not before one that had been answered when its client asked, and not after
- *       one that was asked for when it had its result. Reads that follow one another do not go back.
+ *       one that was asked for when it had its result. Reads that follow one another do not go back;
+ *   <li>that batch is not before an earlier write of the read's session, and is before its later ones.
  * </ol>
  */
 final class Replay {
@@ -52,6 +59,15 @@ final class Replay {
 
     /** What was executed last; put into words only when something is wrong. */
     private final Deque<Done> last = new ArrayDeque<>();
+
+    /** When each session was asked for the writes that are still to be replayed. Looked up only. */
+    private final Map<Session, NavigableSet<Long>> writesAhead = new HashMap<>();
+
+    private record Session(ClientId client, long id) {
+        Session(Answer call) {
+            this(call.client(), call.session());
+        }
+    }
 
     private record Done(Operation operation, Result result) {}
 
@@ -74,15 +90,24 @@ final class Replay {
     }
 
     /** What is wrong, if anything is. */
-    Optional<String> run() {
+    Optional<String> run(boolean keepsSessionOrder) {
+        if (keepsSessionOrder) {
+            batches.stream()
+                    .flatMap(everywhere -> writesIn(everywhere.get(0)))
+                    .forEach(write -> writesAhead
+                            .computeIfAbsent(new Session(write), any -> new TreeSet<>())
+                            .add(write.askedAt()));
+        }
         long[] answeredLater = answeredLater();
         for (int i = 0; i < batches.size(); i++) {
             List<Observation.Executed> everywhere = batches.get(i);
             Observation.Executed batch = everywhere.get(0);
             long later = answeredLater[i + 1];
             findReads(answeredLater[i]);
-            Optional<String> wrong =
-                    lateRead(batch).or(() -> overtaken(batch, later)).or(() -> replay(batch, everywhere));
+            Optional<String> wrong = lateRead(batch)
+                    .or(() -> passWrites(batch))
+                    .or(() -> overtaken(batch, later))
+                    .or(() -> replay(batch, everywhere));
             if (wrong.isPresent()) {
                 return wrong;
             }
@@ -113,12 +138,37 @@ final class Replay {
             if (read.askedAt() > nextAnswer) {
                 return;
             }
-            if (read.askedAt() < notBefore && read(read).equals(read.result())) {
+            if (read.askedAt() < notBefore
+                    && !followsWriteAhead(read)
+                    && read(read).equals(read.result())) {
                 left.remove();
             } else {
                 notBefore = Math.min(notBefore, read.toldAt());
             }
         }
+    }
+
+    private Stream<Answer> writesIn(Observation.Executed batch) {
+        return batch.requests().stream().map(ordered::get).filter(call -> call != null && call.order() == Order.WRITE);
+    }
+
+    private NavigableSet<Long> writesAheadOf(Answer call) {
+        return writesAhead.getOrDefault(new Session(call), new TreeSet<>());
+    }
+
+    private boolean followsWriteAhead(Answer read) {
+        return read.order() == Order.READ && writesAheadOf(read).lower(read.askedAt()) != null;
+    }
+
+    /** Crosses out a batch's writes. The earlier reads of their sessions must have been found by now. */
+    private Optional<String> passWrites(Observation.Executed batch) {
+        return writesIn(batch)
+                .filter(write -> writesAheadOf(write).remove(write.askedAt()))
+                .flatMap(write -> reads.stream()
+                        .takeWhile(read -> read.askedAt() < write.askedAt())
+                        .filter(read -> read.order() == Order.READ && new Session(read).equals(new Session(write))))
+                .findFirst()
+                .map(this::lost);
     }
 
     private Result read(Answer read) {

@@ -11,6 +11,7 @@ import dev.quorate.simulator.observation.Checker;
 import dev.quorate.simulator.observation.Invariant;
 import dev.quorate.simulator.observation.Judgements;
 import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Observation.Invoked.Order;
 import dev.quorate.simulator.observation.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * The order in which the correct replicas executed the operations explains what the correct clients
- * were told, and keeps real time. See {@link Replay}.
+ * were told, and keeps real time and each session's order. See {@link Replay}.
  */
 public final class ReplayChecker implements Checker {
     private record Ticket(ClientId client, long session, long ticket) {}
@@ -55,6 +56,8 @@ public final class ReplayChecker implements Checker {
      */
     record Answer(
             ClientId client,
+            long session,
+            Order order,
             Bytes operation,
             long askedAt,
             long toldAt,
@@ -94,6 +97,8 @@ public final class ReplayChecker implements Checker {
         }
         Answer answer = new Answer(
                 invoked.client(),
+                invoked.session(),
+                invoked.order(),
                 invoked.operation(),
                 openSince.remove(ticket),
                 events,
@@ -107,14 +112,23 @@ public final class ReplayChecker implements Checker {
     @Override
     public Optional<Violation> finish() {
         try {
-            return new Replay(services.get(), limits, migrations, words, List.copyOf(batches.values()), ordered, reads)
-                    .run()
-                    .map(explanation -> Invariant.LINEARIZABILITY.violated(explanation));
+            // A second replay tells which of the two invariants is broken.
+            return replay(true)
+                    .map(unordered -> replay(false)
+                            .map(Invariant.LINEARIZABILITY::violated)
+                            .orElseGet(() -> Invariant.CALL_ORDER.violated(
+                                    "A read misses an earlier write of its session, or sees a later one. "
+                                            + unordered)));
         } catch (AssertionError e) {
             hasServiceFailed = true;
             return Optional.of(
                     Invariant.LINEARIZABILITY.violated("The service fails its own check: " + e.getMessage()));
         }
+    }
+
+    private Optional<String> replay(boolean keepsSessionOrder) {
+        return new Replay(services.get(), limits, migrations, words, List.copyOf(batches.values()), ordered, reads)
+                .run(keepsSessionOrder);
     }
 
     @Override

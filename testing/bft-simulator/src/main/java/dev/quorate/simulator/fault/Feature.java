@@ -25,8 +25,8 @@ public enum Feature {
      * may lose their store run with the durability {@code memory}.
      */
     MAP(percent(70)),
-    /** Byzantine replicas answer them with stale results. */
-    FAST_READS(percent(40).mild()),
+    /** As in a new cluster. Byzantine replicas answer them with stale results, and some sessions read as a gateway does. */
+    FAST_READS(percent(70).mild()),
     /** They flood, forge, reserve turns and collude with faulty replicas. */
     FAULTY_CLIENTS(percent(30).mild()),
     /** Faulty clients' requests may fill the window's bytes. */

@@ -139,7 +139,22 @@ public sealed interface Observation {
      *
      * @param ticket tells the invocations of one session of one client apart
      */
-    record Invoked(long atNanos, ClientId client, long session, long ticket, Bytes operation) implements Observation {}
+    record Invoked(long atNanos, ClientId client, long session, long ticket, Bytes operation, Order order)
+            implements Observation {
+        /** With which calls of its session a call has to stay in order. */
+        public enum Order {
+            /** A write, or any other call that is always ordered. */
+            WRITE,
+            /** A fast read, which may overtake only other reads. */
+            READ,
+            /** A gateway's fast read, which may overtake any call. */
+            NONE
+        }
+
+        public Invoked(long atNanos, ClientId client, long session, long ticket, Bytes operation) {
+            this(atNanos, client, session, ticket, operation, Order.WRITE);
+        }
+    }
 
     /**
      * A correct client accepted the result of an invocation.

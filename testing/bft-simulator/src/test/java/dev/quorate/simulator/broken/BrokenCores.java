@@ -5,6 +5,7 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Identity;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicatedService;
+import dev.quorate.core.client.ClientParts;
 import dev.quorate.core.client.protocol.ClientProtocol;
 import dev.quorate.core.message.Commit;
 import dev.quorate.core.message.Complaint;
@@ -404,6 +405,42 @@ public final class BrokenCores {
                 ClientId id = right.id();
                 return new ClientCore(
                         id, right.validator(), new ClientProtocol(small, id, session, right.sealer()), right.sealer());
+            }
+        };
+    }
+
+    /** Clients whose fast reads overtake their unfinished writes. */
+    public static CoreFactory overtakingReads() {
+        return clientsWith(new ClientParts() {
+            @Override
+            public boolean ordersRead(boolean followsOpenWrite) {
+                return false;
+            }
+
+            @Override
+            public boolean delaysWrite(boolean followsFastRead) {
+                return false; // Or a write would wait for a read that is queued behind it.
+            }
+        });
+    }
+
+    /** Clients whose writes overtake their fast reads. */
+    public static CoreFactory overtakingWrites() {
+        return clientsWith(new ClientParts() {
+            @Override
+            public boolean delaysWrite(boolean followsFastRead) {
+                return false;
+            }
+        });
+    }
+
+    private static CoreFactory clientsWith(ClientParts parts) {
+        return new CoreFactory() {
+            @Override
+            public ClientCore client(ClusterConfig config, Identity identity, long session) {
+                ClientCore right = ClientCore.create(config, identity, session);
+                ClientProtocol wrong = new ClientProtocol(config, right.id(), session, right.sealer(), parts);
+                return new ClientCore(right.id(), right.validator(), wrong, right.sealer());
             }
         };
     }

@@ -80,6 +80,8 @@ final class BrokenProtocolsTest {
                 onPbft("votes at once after it has forgotten", ANY, BrokenCores.votingAtOnce()),
                 onPbft("the store loses its last record", ANY, BrokenStores.cutting()),
                 onPbft("one reply is enough for a client", ANY, BrokenCores.credulousClients()),
+                onPbft("reads overtake their session's writes", RunPlan::fastReads, BrokenCores.overtakingReads()),
+                onPbft("writes overtake their session's reads", RunPlan::fastReads, BrokenCores.overtakingWrites()),
                 onPbft("no retransmission", ANY, BrokenCores.withoutRetransmission()),
                 onPbft("throws at a huge number", ANY, BrokenCores.fragile()),
                 variant(

@@ -1,5 +1,7 @@
 package dev.quorate.simulator.check;
 
+import static dev.quorate.simulator.observation.Observation.Invoked.Order.READ;
+import static dev.quorate.simulator.observation.Observation.Invoked.Order.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ClientId;
@@ -8,6 +10,7 @@ import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.observation.Checker;
 import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Observation.Invoked.Order;
 import dev.quorate.simulator.observation.Violation;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,13 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class CallOrderCheckerTest {
     private static final ClientId CLIENT = new ClientId(0);
-    private static final Bytes WRITE = Bytes.wrap(new byte[] {1});
-    private static final Bytes READ = Bytes.wrap(new byte[] {2});
 
-    private final Checker checker = new CallOrderChecker(READ::equals);
+    private final Checker checker = new CallOrderChecker();
 
-    private void call(long ticket, Bytes operation) {
-        assertThat(checker.observe(new Observation.Invoked(0, CLIENT, 1, ticket, operation)))
+    private void call(long ticket, Order order) {
+        assertThat(checker.observe(new Observation.Invoked(0, CLIENT, 1, ticket, Bytes.EMPTY, order)))
                 .isEmpty();
     }
 
@@ -51,8 +52,19 @@ final class CallOrderCheckerTest {
     }
 
     @Test
-    void aFastReadMayBeOrderedAfterALaterCall() {
+    void fastReadsMayOvertakeEachOtherButNoWrite() {
         call(1, READ);
+        call(2, READ);
+        call(3, WRITE);
+
+        assertThat(complete(1, 1, 3)).isEmpty();
+        assertThat(complete(2, 1, 1)).isEmpty();
+        assertThat(complete(3, 1, 2).map(Violation::invariant)).contains("call-order");
+    }
+
+    @Test
+    void anIndependentReadMayBeOrderedAfterALaterWrite() {
+        call(1, Order.NONE);
         call(2, WRITE);
 
         assertThat(complete(2, 1, 1)).isEmpty();

@@ -17,6 +17,7 @@ import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Observation.Invoked.Order;
 import dev.quorate.simulator.observation.OperationsDigest;
 import dev.quorate.simulator.observation.Violation;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplayCheckerTest {
     /** Appends what it is told to a text, with the second at which that was; reading gives the text. */
@@ -57,6 +60,11 @@ class ReplayCheckerTest {
 
     private ReplayCheckerTest asks(String name) {
         run.add(new Observation.Invoked(run.size(), new ClientId(0), 1, name.charAt(0), Observations.bytes(name)));
+        return this;
+    }
+
+    private ReplayCheckerTest reads(Order order) {
+        run.add(new Observation.Invoked(run.size(), new ClientId(0), 1, 'r', Observations.bytes("r"), order));
         return this;
     }
 
@@ -186,5 +194,16 @@ class ReplayCheckerTest {
                 .told("y", "", false)
                 .told("a", "a1", true);
         assertThat(wrong()).hasValueSatisfying(text -> assertThat(text).contains("no state that it could have seen"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READ, '', false", "READ, a7, true", "READ, a7b9, false", "NONE, '', true", "NONE, a7b9, true"})
+    void aFastReadSeesTheEarlierWritesOfItsSessionAndNoLaterOne(Order order, String seen, boolean isRight) {
+        asks("a").reads(order).asks("b").executed(7, "a").executed(9, "b");
+        told("r", seen, false).told("a", "a7", true).told("b", "a7b9", true);
+
+        assertThat(wrong().filter(text -> text.contains("of its session")).isEmpty())
+                .isEqualTo(isRight);
+        assertThat(wrong().isEmpty()).isEqualTo(isRight);
     }
 }

@@ -48,9 +48,6 @@ final class ClientInvariants {
     /** The reconfigurations, which a client submits at every level. Looked up only. */
     private final Set<Call> changes = new HashSet<>();
 
-    /** The operations of fast reads, which need not expire. Looked up only. */
-    private final Set<Bytes> fastReads = new HashSet<>();
-
     ClientInvariants(Facts facts, BiConsumer<Invariant, String> breaches) {
         this.facts = facts;
         this.breaches = breaches;
@@ -61,9 +58,6 @@ final class ClientInvariants {
         Optional<Outcome> answered = Optional.empty();
         if (step.event() instanceof ClientEvent.EpochBegan) {
             replies.remove(session);
-        } else if (step.event() instanceof ClientEvent.Read read
-                && step.config().fastReads()) {
-            fastReads.add(read.operation());
         } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
             Reply reply = received.reply().message();
             answered = Optional.of(new Outcome(
@@ -117,9 +111,7 @@ final class ClientInvariants {
     }
 
     private void sends(ClusterConfig config, Message message) {
-        if (message instanceof Request request
-                && !request.id().isQuestion()
-                && !fastReads.contains(request.operation())) {
+        if (message instanceof Request request && !request.id().isQuestion()) {
             facts.sent(request.id(), Request.lifetimeMillis(config.limits()));
         }
     }

@@ -34,6 +34,7 @@ import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.observation.Invariant;
 import dev.quorate.simulator.observation.Observation;
+import dev.quorate.simulator.observation.Observation.Invoked.Order;
 import dev.quorate.simulator.observation.Places;
 import dev.quorate.simulator.observation.Situation;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class SessionRun {
     /** Bulk may wait for a turn, so requests need not leave in order. Looked up only. */
     private final Set<RequestId> submitted = new HashSet<>();
 
-    private final List<ClientEvent.Invoke> gathered = new ArrayList<>();
+    private final List<ClientEvent.Submission> gathered = new ArrayList<>();
     private boolean gathers;
     private boolean closed;
     private boolean isAbandoned;
@@ -146,10 +147,14 @@ public final class SessionRun {
     /** Asks for an operation, with or without a receipt. The listener and the checkers of results get the plain result. */
     public void invoke(long ticket, Bytes operation, Request.Kind kind) {
         checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
+        submit(new ClientEvent.Invoke(ticket, operation, kind));
+    }
+
+    private void submit(ClientEvent.Submission call) {
         if (gathers) {
-            gathered.add(new ClientEvent.Invoke(ticket, operation, kind));
+            gathered.add(call);
         } else {
-            handle(new ClientEvent.Invoke(ticket, operation, kind));
+            handle(call);
         }
     }
 
@@ -240,9 +245,13 @@ public final class SessionRun {
 
     /** Asks for an operation that only reads; {@code ticket} names the invocation. */
     public void read(long ticket, Bytes operation) {
-        flush();
-        checkers.accept(new Observation.Invoked(world.now(), client, session, ticket, operation));
-        handle(new ClientEvent.Read(ticket, operation));
+        read(new ClientEvent.Read(ticket, operation));
+    }
+
+    void read(ClientEvent.Read read) {
+        Order order = read.isIndependent() ? Order.NONE : Order.READ;
+        checkers.accept(new Observation.Invoked(world.now(), client, session, read.ticket(), read.operation(), order));
+        submit(read);
     }
 
     /** A packet arrives for this session, or for another one of the client. */

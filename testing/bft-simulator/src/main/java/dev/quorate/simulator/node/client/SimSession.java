@@ -28,6 +28,7 @@ final class SimSession implements SessionRun.Listener {
     private final Set<Long> localTickets = new TreeSet<>();
 
     private final int abandonedAfter;
+    private final boolean readsIndependently;
     private int remaining;
     private int completed;
     private boolean ended;
@@ -39,6 +40,7 @@ final class SimSession implements SessionRun.Listener {
         this.remaining = operations;
         this.driver = new SessionRun(world, client.id(), session, this);
         this.abandonedAfter = client.abandons() ? random.between(0, operations - 1) : Integer.MAX_VALUE;
+        this.readsIndependently = random.chance(0.25);
     }
 
     SessionRun driver() {
@@ -93,7 +95,7 @@ final class SimSession implements SessionRun.Listener {
         }
         Bytes operation = client.nextOperation();
         if (client.reads(operation)) {
-            driver.read(ticket, operation);
+            driver.read(new ClientEvent.Read(ticket, operation, readsIndependently));
         } else {
             // By the operation's bytes, so that a call with a key is always repeated in the same way.
             boolean wantsReceipt = client.asksForReceipts() && operation.hashCode() % 3 != 0;

@@ -30,11 +30,7 @@ public final class Rehearsal {
                 .map(port -> "127.0.0.1:" + port)
                 .toList();
         ClusterFolder folder = ClusterFolder.create(
-                path,
-                ClusterFolder.Choices.of(Protocol.PBFT).withFastReads(true),
-                addresses,
-                1,
-                Versions.newest(new KeyValueStore()));
+                path, ClusterFolder.Choices.of(Protocol.PBFT), addresses, 1, Versions.newest(new KeyValueStore()));
         List<Replica> replicas = new ArrayList<>();
         for (int id = 0; id < REPLICAS; id++) {
             replicas.add(folder.start(id, KeyValueStore.onMap(KvLimits.DEFAULT_STORE_BYTES)));

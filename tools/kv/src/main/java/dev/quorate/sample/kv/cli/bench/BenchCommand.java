@@ -101,8 +101,11 @@ public final class BenchCommand implements Callable<Integer> {
             description = "With --local. " + DurabilityName.DESCRIPTION)
     private Durability durability;
 
-    @Option(names = "--fast-reads", description = "With --local. Answer reads without consensus.")
-    private boolean fastReads;
+    @Option(
+            names = "--fast-reads",
+            negatable = true,
+            description = "With --local. Answer reads without consensus (default: on).")
+    private Boolean fastReads;
 
     @Mixin
     private BenchLoadOptions load;
@@ -187,10 +190,10 @@ public final class BenchCommand implements Callable<Integer> {
             if (protocol != null) {
                 throw new ParameterException(spec.commandLine(), "--protocol requires --local; DIR has its own");
             }
-            if (replicas != null || signatures != null || fastReads) {
+            if (replicas != null || signatures != null || fastReads != null) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--fast-reads, --replicas and --signatures require --local; DIR has its own");
+                        "--[no-]fast-reads, --replicas and --signatures require --local; DIR has its own");
             }
             if (durability != null) {
                 throw new ParameterException(
@@ -228,7 +231,7 @@ public final class BenchCommand implements Callable<Integer> {
                     "--recovery requires one load, --durability sync, and enough replicas to tolerate a fault");
         }
         Choices choices = choices(chosen, mode)
-                .withFastReads(fastReads)
+                .withFastReads(fastReads == null || fastReads)
                 .withSignatures(signatures == null ? SignatureScheme.DEFAULT : SignaturesName.require(signatures));
         LocalCluster.Plan plan = LocalCluster.Plan.of(
                         chosen, number, mostClients(loads) + state.extraClients(), state.javaOptions())
