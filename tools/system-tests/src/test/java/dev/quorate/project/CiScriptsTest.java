@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,30 @@ class CiScriptsTest {
         assertThat(run(1, "rm bft-core/broken && .ci/nightly bft-core gate")).endsWith(": bft-core gate\n");
         assertThat(run(1, ".ci/nightly bft-core gate")).endsWith(": bft-core gate\n");
         assertThat(run(0, "git worktree list")).hasLineCount(1);
+    }
+
+    @Test
+    void theCampaignDrawsNewSeedsUnlessItResumes() throws Exception {
+        write("tools/simulate/simulate", "#!/bin/sh\necho \"$@\"\ntest -z \"$FAILS\"\n");
+        run(0, "chmod +x tools/simulate/simulate");
+        commit();
+        String command = ".ci/nightly campaign bft-crypto";
+
+        String seeds = seedsIn(run(1, "FAILS=yes " + command));
+        assertThat(run(0, "cat .evidence/*/campaign.log")).isEqualTo("campaign --seeds " + seeds + "\n");
+        assertThat(run(1, "MEANWHILE='exit 1' .ci/nightly campaign bft-core")).contains(seeds + " passed in");
+        assertThat(run(0, command)).contains(seeds + " passed on");
+
+        assertThat(run(0, command)).containsPattern("seeds \\S+ passed in").doesNotContain(seeds);
+    }
+
+    private static String seedsIn(String output) {
+        return Pattern.compile("\\d+\\.\\.\\d+")
+                .matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     @Test
