@@ -1,14 +1,18 @@
 package dev.quorate.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.InvocationException;
+import dev.quorate.testing.Programs;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,5 +175,31 @@ class LoaderTest {
                 Files.readAllLines(directory.resolve("progress")).subList(0, 4));
 
         assertThatThrownBy(() -> load(LOADER, client, ROWS)).hasMessageContaining("is damaged");
+    }
+
+    /** Exits with 0 if it can lock the file. */
+    static final class OtherProcess {
+        public static void main(String[] file) throws IOException {
+            try (FileChannel channel = FileChannel.open(Path.of(file[0]), StandardOpenOption.WRITE)) {
+                System.exit(channel.tryLock() == null ? 7 : 0);
+            }
+        }
+    }
+
+    @Test
+    void aRefusedSecondLoadLeavesTheFirstItsLock() throws Exception {
+        ProcessBuilder other = Programs.java(
+                OtherProcess.class,
+                List.of(),
+                directory.resolve("progress.lock").toString());
+        BftClient meanwhile = new SimulatedCalls.Direct(_ -> {
+            assertThat(catchThrowable(() -> load(LOADER, client, ROWS))).hasMessageContaining("another load is using");
+            assertThatCode(() -> assertThat(other.start().waitFor()).isEqualTo(7))
+                    .doesNotThrowAnyException();
+            throw new Crash();
+        });
+
+        assertThat(catchThrowable(() -> load(LOADER, meanwhile, ROWS))).isInstanceOf(Crash.class);
+        assertThat(other.start().waitFor()).isZero();
     }
 }

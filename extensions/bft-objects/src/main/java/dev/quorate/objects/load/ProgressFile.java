@@ -2,16 +2,14 @@ package dev.quorate.objects.load;
 
 import dev.quorate.core.CallKey;
 import dev.quorate.crypto.Digest;
+import dev.quorate.crypto.files.DirectoryLock;
 import dev.quorate.crypto.files.DurableWrite;
 import dev.quorate.crypto.files.TextFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +35,7 @@ final class ProgressFile implements Closeable {
 
     private final Path path;
     private final String subject;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
 
     /** Distinguishes the idempotency keys of this load. */
     private String id = UUID.randomUUID().toString();
@@ -56,25 +54,17 @@ final class ProgressFile implements Closeable {
         this.subject = Digest.sha256(subject.getBytes(StandardCharsets.UTF_8))
                 .toBytes()
                 .toHex();
-        lock = FileChannel.open(Path.of(path + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        lock = DirectoryLock.take(
+                path.toAbsolutePath().getParent(),
+                path.getFileName() + ".lock",
+                _ -> new IOException("another load is using " + path + ": wait for it to end"));
         try {
-            requireLock();
             if (Files.exists(path)) {
                 read(TextFiles.read(path, MAX_BYTES).lines().toList());
             }
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
-        }
-    }
-
-    private void requireLock() throws IOException {
-        try {
-            if (lock.tryLock() == null) {
-                throw new OverlappingFileLockException();
-            }
-        } catch (OverlappingFileLockException e) {
-            throw new IOException("another load is using " + path + ": wait for it to end", e);
         }
     }
 
