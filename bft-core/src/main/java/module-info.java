@@ -40,6 +40,8 @@ open module dev.quorate.core {
             dev.quorate.operator;
     exports dev.quorate.core.health to
             dev.quorate.operator;
+    exports dev.quorate.core.keyed to
+            dev.quorate.objects;
     exports dev.quorate.core.legacy to
             dev.quorate.simulator,
             dev.quorate.transport;

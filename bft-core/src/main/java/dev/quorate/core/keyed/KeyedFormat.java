@@ -27,7 +27,9 @@ public final class KeyedFormat {
 
     private static final byte CALL = 1;
     private static final byte QUESTION = 2;
-    private static final int HEADER_BYTES = MARK.length() + 1 + Digest.LENGTH;
+
+    /** What a key adds to a call. */
+    public static final int HEADER_BYTES = MARK.length() + 1 + Digest.LENGTH;
 
     /** A keyed call, or without a {@code call} the question for its outcome. */
     public record Request(Bytes key, Optional<Bytes> call) {}

@@ -108,6 +108,11 @@ public record Request(RequestId id, Bytes operation, Kind kind, int span, long d
                 Math.min(HOUR_MILLIS, 1000L * limits.get(Limit.KEYED_CALL_SECONDS) / LIFETIMES_IN_RETENTION));
     }
 
+    /** How long before a key's outcome expires its retries have to stop, however a primary skews the agreed time. */
+    public static long retryMarginMillis(Limits limits) {
+        return 3 * lifetimeMillis(limits);
+    }
+
     public Request withDeadline(long agreedMillis) {
         return new Request(id, operation, kind, span, agreedMillis, asksForWrites);
     }

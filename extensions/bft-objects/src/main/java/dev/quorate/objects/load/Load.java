@@ -7,6 +7,8 @@ import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.InvocationException;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Limits;
+import dev.quorate.core.keyed.KeyedFormat;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.runtime.Blocking;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.objects.Loader.RefusedRowException;
@@ -40,14 +42,8 @@ public final class Load {
     private static final int IN_FLIGHT = 4;
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
-    /** An idempotency key adds less to a call. */
-    private static final int KEY_BYTES = 64;
-
     private static final Duration PAUSE_BEFORE_RETRY = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-
-    /** A request stays valid for a while, so {@link CallKey} allows no retry in this time before an outcome expires. */
-    private static final Duration MARGIN = Duration.ofHours(3);
 
     /** {@code skipped} hears of each refused row. If it is empty, such a row ends the run. */
     public record Settings(RemoteMethod method, boolean isOrdered, Optional<Consumer<RefusedRowException>> skipped) {
@@ -136,7 +132,8 @@ public final class Load {
     /** Another client, or one that comes too late, would not find the outcomes of the open batches, and so repeat them. */
     private void requireOutcomesKept() throws IOException, InterruptedException {
         Duration kept = Duration.ofSeconds(limits.get(Limit.KEYED_CALL_SECONDS));
-        Instant oldest = Instant.now().minus(Collections.max(List.of(kept.minus(MARGIN), kept.dividedBy(2))));
+        Duration safe = kept.minusMillis(Request.retryMarginMillis(limits));
+        Instant oldest = Instant.now().minus(Collections.max(List.of(safe, kept.dividedBy(2))));
         for (Batch batch : file.open) {
             if (batch.isRepeated
                     && outcomeOf(batch.witness)
@@ -206,7 +203,7 @@ public final class Load {
 
     private byte[] encode(List<Object> rows) {
         byte[] call = RemoteMethod.through(client, () -> settings.method().encode(new Object[] {rows}));
-        limits.requireOperationFits(call.length + KEY_BYTES);
+        limits.requireOperationFits(call.length + KeyedFormat.HEADER_BYTES);
         return call;
     }
 
@@ -221,7 +218,7 @@ public final class Load {
         if (failure == null) {
             size.onAnswered(batch.count, System.nanoTime() - batch.sentNanos);
             settle(batch, new CallKey.Outcome("", Instant.EPOCH, CallKey.Outcome.Kind.RETURNED, end.answer()));
-        } else if (failure instanceof InvocationException e && mayPass(e)) {
+        } else if (failure instanceof InvocationException e && isTransient(e)) {
             batch.isRepeated = true;
             size.onAnswered(batch.count, Long.MAX_VALUE);
             waiting.addFirst(batch);
@@ -320,14 +317,14 @@ public final class Load {
             try {
                 return Blocking.get(call);
             } catch (InvocationException e) {
-                if (!mayPass(e) || !pausesForRetry()) {
+                if (!isTransient(e) || !pausesForRetry()) {
                     throw e;
                 }
             }
         }
     }
 
-    private static boolean mayPass(InvocationException failure) {
+    private static boolean isTransient(InvocationException failure) {
         return switch (failure.reason()) {
             case TIMEOUT, OVERLOADED, SESSION_EVICTED, NUMBER_TOO_OLD -> true;
             case REFUSED, SERVICE_FAILED, RESULT_TOO_LARGE, CLOSED -> false;

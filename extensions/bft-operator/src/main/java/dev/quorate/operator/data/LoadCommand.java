@@ -81,7 +81,7 @@ public final class LoadCommand implements Callable<Integer> {
         try (RowFile checked = new RowFile(file, mapping);
                 RowFile rows = new RowFile(file, mapping);
                 BftClient client = key.connect(config)) {
-            checked.forEachRemaining(_ -> report.accept("checked " + checked.rows() + " rows"));
+            String digest = checked.check(count -> report.accept("checked " + count + " rows"));
             if (checked.rows() == 0) {
                 throw CliException.mistake(Text.quote(file) + " has no rows: check the command that wrote it");
             }
@@ -89,7 +89,7 @@ public final class LoadCommand implements Callable<Integer> {
                             client,
                             settings,
                             done -> report.accept("loaded " + done + " of " + checked.rows() + " rows"))
-                    .run(rows, checked.digest(), progressFile);
+                    .run(rows, digest, progressFile);
             progress.end();
             spec.commandLine().getOut().println("loaded " + loaded + " of " + checked.rows() + " rows");
             return loaded < checked.rows() ? CliException.NOT_THERE : 0;

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
 
 /** A file of JSON Lines as the rows of a load. A row's number is that of its line, so an empty line gives null. */
@@ -22,7 +23,6 @@ final class RowFile implements Iterator<Object>, Closeable {
     private final InputStream stream;
     private final LineSource lines;
     private final Mapping mapping;
-    private Digest digest = Digest.sha256(new byte[0]);
     private String line;
     private long number;
     private long rows;
@@ -56,7 +56,6 @@ final class RowFile implements Iterator<Object>, Closeable {
         String text = line;
         line = null;
         rows++;
-        digest = Digest.sha256(digest.toArray(), (number + " " + text).getBytes(StandardCharsets.UTF_8));
         JsonNode row;
         try {
             row = Json.read(text);
@@ -80,8 +79,17 @@ final class RowFile implements Iterator<Object>, Closeable {
         return rows;
     }
 
-    /** Of the lines that it has given. */
-    String digest() {
+    /** Reads all rows, reporting their count so far, and returns a digest of their lines. */
+    String check(LongConsumer progress) {
+        Digest digest = Digest.sha256(new byte[0]);
+        while (hasNext()) {
+            String text = line;
+            next();
+            if (line == null) { // Otherwise it has only passed an empty line.
+                digest = Digest.sha256(digest.toArray(), (number + " " + text).getBytes(StandardCharsets.UTF_8));
+            }
+            progress.accept(rows);
+        }
         return digest.toBytes().toHex();
     }
 
