@@ -69,7 +69,7 @@ public final class CompareCommand implements Callable<Integer> {
             defaultValue = "writes",
             split = ",",
             description =
-                    "The calls to measure: any of writes,ordered-reads,fast-reads,local-reads (default: ${DEFAULT-VALUE}). Local reads are compared with fast reads and with etcd's serializable reads, and the others with its linearizable reads. Every value is checked.")
+                    "The calls to measure: any of writes,ordered-reads,fast-reads,local-reads,gateway-reads,mixed-5,mixed-50,hot-5,hot-50 (default: ${DEFAULT-VALUE}). Local reads are compared with fast reads and with etcd's serializable reads, and the others with its linearizable reads. The last four have 5 or 50 %% writes, on uniform keys or mostly on four, and are also compared with ordered reads. Every value is checked.")
     private List<String> callNames;
 
     @Option(
@@ -196,10 +196,12 @@ public final class CompareCommand implements Callable<Integer> {
                         protocol,
                         quorate.members().size(),
                         call);
-                if (call == Call.FAST_READS) {
+                if (call == Call.FAST_READS || call.isMixed()) {
                     out.printf(
                             Locale.ROOT,
-                            ", of which %.1f %% had to be ordered",
+                            call.isMixed()
+                                    ? ", in which %.1f %% of the reads had to be ordered"
+                                    : ", of which %.1f %% had to be ordered",
                             100 * (quorate.ordered() - ordered) / (quorate.reads() - reads));
                 }
                 out.printf("%n%n");
@@ -211,15 +213,16 @@ public final class CompareCommand implements Callable<Integer> {
     private void prepare(
             List<QuorateCluster> ours, List<EtcdCluster> etcds, Call call, Duration length, Progress progress)
             throws IOException, InterruptedException {
-        if (call == Call.FAST_READS || call == Call.LOCAL_READS) {
+        if (call == Call.GATEWAY_READS) {
             for (QuorateCluster cluster : ours) {
-                cluster.allowFastReads();
+                cluster.startGateway();
             }
         }
         if (call == Call.LOCAL_READS && !callNames.contains(Call.FAST_READS.toString())) {
             warmUp(ours, Call.FAST_READS, length, progress);
         }
-        warmUp(ours, call, length, progress);
+        // A gateway's JVM is still cold.
+        warmUp(ours, call, call == Call.GATEWAY_READS ? warmup : length, progress);
         if (warmInEtcd.add(call)) {
             warmUp(etcds, call, length.dividedBy(ETCD_WARMUP_DIVISOR), progress);
         }
@@ -292,6 +295,8 @@ public final class CompareCommand implements Callable<Integer> {
         contenders.forEach(contender -> loops.put(contender.name(), new KeyValueCalls(contender, call)));
         if (call == Call.LOCAL_READS) {
             loops.put("fast reads", new KeyValueCalls(contenders.get(0), Call.FAST_READS));
+        } else if (call.isMixed()) {
+            loops.put("ordered", new KeyValueCalls(contenders.get(0), call, Call.ORDERED_READS));
         }
         Results results = new Results(call, List.copyOf(loops.keySet()));
         List<String> order = new ArrayList<>(loops.keySet());

@@ -37,4 +37,14 @@ interface Contender {
 
     /** A read that one member answers alone. */
     CompletableFuture<Optional<Bytes>> getLocally(int connection, byte[] key);
+
+    /** A read as with fast reads off. For etcd, it is the usual one. */
+    default CompletableFuture<Optional<Bytes>> getOrdered(int connection, byte[] key) {
+        return get(connection, key);
+    }
+
+    /** A read over HTTP. For etcd, whose clients all use gRPC, it is the usual one. */
+    default CompletableFuture<Optional<Bytes>> getThroughGateway(int connection, byte[] key) {
+        return get(connection, key);
+    }
 }

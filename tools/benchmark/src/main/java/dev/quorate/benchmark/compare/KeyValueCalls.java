@@ -19,12 +19,15 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The reads or writes with which contenders are compared. Writes are those of {@code kv bench --state 1 --entry 200 --request
- * 100}. They go to keys beside the entries, so a read knows which value to expect.
+ * 100}. They go to keys beside the entries, so a read knows which value to expect. Among reads, they change an entry's first bytes instead.
  */
 final class KeyValueCalls {
     private static final int ENTRY_BYTES = 200;
     private static final int WRITE_BYTES = 100;
     private static final int ENTRIES = (1 << 20) / ENTRY_BYTES;
+    private static final int CHANGING_BYTES = 8;
+    private static final int HOT_KEYS = 4;
+    private static final int HOT_PERCENT = 90;
     private static final int FILLS_UNDER_WAY = 32;
     private static final List<Bytes> VALUES = Stream.generate(() -> Bytes.wrap(randomBytes(ENTRY_BYTES)))
             .limit(ENTRIES)
@@ -32,9 +35,16 @@ final class KeyValueCalls {
 
     private final Contender contender;
     private final Call call;
+    private final Call reads;
     private final byte[] value = randomBytes(WRITE_BYTES);
 
     KeyValueCalls(Contender contender, Call call) {
+        this(contender, call, call);
+    }
+
+    /** The same calls, but with another kind of read. */
+    KeyValueCalls(Contender contender, Call call, Call reads) {
+        this.reads = reads;
         this.contender = contender;
         this.call = call;
     }
@@ -86,15 +96,26 @@ final class KeyValueCalls {
     }
 
     private CompletableFuture<Void> send(int connection) {
-        int entry = ThreadLocalRandom.current().nextInt(ENTRIES);
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        int entry = random.nextInt(call.isHot && random.nextInt(100) < HOT_PERCENT ? HOT_KEYS : ENTRIES);
         if (call == Call.WRITES) {
             return contender.put(connection, keyBeside(entry), value);
+        } else if (random.nextInt(100) < call.writePercent) {
+            byte[] changed = VALUES.get(entry).toArray();
+            ByteBuffer.wrap(changed).putLong(random.nextLong());
+            return contender.put(connection, key(entry), changed);
         }
-        CompletableFuture<Optional<Bytes>> read = call == Call.LOCAL_READS
-                ? contender.getLocally(connection, key(entry))
-                : contender.get(connection, key(entry));
+        CompletableFuture<Optional<Bytes>> read = switch (reads) {
+            case ORDERED_READS -> contender.getOrdered(connection, key(entry));
+            case LOCAL_READS -> contender.getLocally(connection, key(entry));
+            case GATEWAY_READS -> contender.getThroughGateway(connection, key(entry));
+            case WRITES, FAST_READS, MIXED_5, MIXED_50, HOT_5, HOT_50 -> contender.get(connection, key(entry));
+        };
         return read.thenAccept(found -> {
-            if (!found.equals(Optional.of(VALUES.get(entry)))) {
+            Bytes constant = VALUES.get(entry).last(ENTRY_BYTES - CHANGING_BYTES);
+            if (found.filter(bytes -> bytes.length() == ENTRY_BYTES
+                            && bytes.last(constant.length()).equals(constant))
+                    .isEmpty()) {
                 throw new IllegalStateException("the value of entry " + entry + " is missing or wrong");
             }
         });

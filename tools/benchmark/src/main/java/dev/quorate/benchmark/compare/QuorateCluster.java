@@ -1,22 +1,24 @@
 package dev.quorate.benchmark.compare;
 
-import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterChange;
 import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
-import dev.quorate.core.SignedChange;
 import dev.quorate.core.View;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.operator.cli.ProtocolName;
+import dev.quorate.sample.kv.FormatException;
 import dev.quorate.sample.kv.KvClient;
+import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.cli.Main;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.local.Wiring;
 import dev.quorate.sample.kv.cli.shared.Connections;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
+import dev.quorate.sample.kv.format.KvOperation;
+import dev.quorate.sample.kv.format.OperationFormat;
+import dev.quorate.sample.kv.format.ResultFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -54,6 +57,8 @@ final class QuorateCluster implements Contender, AutoCloseable {
     private final List<KvClient> clients = new ArrayList<>();
     private final Map<Integer, KvClient> localViews = new ConcurrentHashMap<>();
     private final LongAdder reads = new LongAdder();
+    private final LongAdder alwaysOrdered = new LongAdder();
+    private Optional<Gateway> gateway = Optional.empty();
     private volatile long lastCallNanos = System.nanoTime();
     private volatile Optional<IOException> scrapeFailure = Optional.empty();
 
@@ -70,7 +75,6 @@ final class QuorateCluster implements Contender, AutoCloseable {
         LocalCluster.Plan plan = LocalCluster.Plan.of(
                 protocol, ProtocolName.smallestCluster(protocol), CONNECTIONS, ReplicaProcess.FULL_SPEED);
         cluster = LocalCluster.create("compare-quorate-", hasProbes ? plan : plan.withoutProbes());
-        cluster.folder().files().addAdministrators(1, 1);
         allowLocalReads();
     }
 
@@ -166,28 +170,19 @@ final class QuorateCluster implements Contender, AutoCloseable {
         }
     }
 
-    /** Reconfigures the running cluster, whose JVMs thus stay warm. Each client follows by its next call. */
-    void allowFastReads() throws IOException, InterruptedException {
-        BftClient client = clients.get(0).bft();
-        if (client.cluster().fastReads()) {
-            return;
-        }
-        ClusterConfig inForce = cluster.folder().config();
-        ClusterConfig next = ClusterChange.of(inForce).fastReads(true).next();
-        KvClient.await(
-                client.change(
-                        SignedChange.of(inForce, next, cluster.folder().files().signers(inForce))),
-                TIMEOUT);
+    /** Starts a gateway with the key of client 0. */
+    void startGateway() throws IOException {
+        gateway = Optional.of(new Gateway(cluster.folder().path()));
     }
 
-    /** How many reads the clients have begun. */
+    /** How many fast reads the clients have begun. */
     long reads() {
         return reads.sum();
     }
 
-    /** How many calls of any kind were ordered. */
+    /** How many other calls than writes and {@linkplain #getOrdered ordered reads} were ordered. */
     double ordered() throws IOException {
-        return Scrape.highest(metrics(), "quorate_requests_executed_total ");
+        return Scrape.highest(metrics(), "quorate_requests_executed_total ") - alwaysOrdered.sum();
     }
 
     KvClient client(int number) {
@@ -257,6 +252,7 @@ final class QuorateCluster implements Contender, AutoCloseable {
     @Override
     public CompletableFuture<Void> put(int connection, byte[] key, byte[] value) {
         lastCallNanos = System.nanoTime();
+        alwaysOrdered.increment();
         return clients.get(connection).put(Bytes.wrap(key), Bytes.wrap(value));
     }
 
@@ -265,6 +261,29 @@ final class QuorateCluster implements Contender, AutoCloseable {
         lastCallNanos = System.nanoTime();
         reads.increment();
         return clients.get(connection).get(Bytes.wrap(key));
+    }
+
+    /** Without fast reads, a read is an invocation. */
+    @Override
+    public CompletableFuture<Optional<Bytes>> getOrdered(int connection, byte[] key) {
+        lastCallNanos = System.nanoTime();
+        alwaysOrdered.increment();
+        return clients.get(connection)
+                .bft()
+                .invoke(OperationFormat.encode(new KvOperation.Get(Bytes.wrap(key))))
+                .thenApply(answer -> {
+                    try {
+                        return ((KvResult.Value) ResultFormat.decode(Bytes.wrap(answer))).value();
+                    } catch (FormatException e) {
+                        throw new CompletionException(e);
+                    }
+                });
+    }
+
+    @Override
+    public CompletableFuture<Optional<Bytes>> getThroughGateway(int connection, byte[] key) {
+        lastCallNanos = System.nanoTime();
+        return gateway.orElseThrow().get(key);
     }
 
     @Override
@@ -281,6 +300,7 @@ final class QuorateCluster implements Contender, AutoCloseable {
     public void close() {
         try (cluster) {
             monitor.shutdownNow();
+            gateway.ifPresent(Gateway::close);
             clients.forEach(KvClient::close);
         }
     }

@@ -52,8 +52,7 @@ final class SiteReadsCommand implements Callable<Integer> {
         CliException.requireRange("--rounds", rounds, 1, 100_000);
         LocalCluster.Plan usual = LocalCluster.Plan.of(Protocol.PBFT, 4, 1, ReplicaProcess.FULL_SPEED);
         try (ShapedLinks links = new ShapedLinks(MEGABITS, Duration.ofMillis(delayMillis));
-                QuorateCluster cluster = new QuorateCluster(LocalCluster.create(
-                        "compare-quorate-", usual.with(usual.choices().withFastReads(true))))) {
+                QuorateCluster cluster = new QuorateCluster(LocalCluster.create("compare-quorate-", usual))) {
             cluster.allowLocalReads();
             cluster.start(links);
             cluster.client(0).put(KEY, VALUE).join();

@@ -67,7 +67,7 @@ class CompareCommandTest {
     @Test
     void unknownCallsAreRefused() throws Exception {
         assertThat(run(command("--calls=reads"), 2))
-                .contains("choose from [writes, ordered-reads, fast-reads, local-reads]");
+                .contains("choose from [writes, ordered-reads, fast-reads, local-reads, ");
     }
 
     @Test
@@ -76,6 +76,15 @@ class CompareCommandTest {
         assertThat(run(command("--calls=local-reads"), 0).lines())
                 .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|fast reads)( +[0-9.]+ \\+- \\?){3}"))
                 .hasSize(6);
+    }
+
+    @Test
+    void theGatewayIsComparedWithEtcdAndAMixAlsoWithOrderedReads() throws Exception {
+        Programs.assumeInstalled("etcd");
+
+        assertThat(run(command("--calls=gateway-reads,hot-50"), 0).lines())
+                .filteredOn(line -> line.matches("\\d+x\\d+ +(etcd|ordered)( +[0-9.]+ \\+- \\?){3}"))
+                .hasSize(9);
     }
 
     @Test

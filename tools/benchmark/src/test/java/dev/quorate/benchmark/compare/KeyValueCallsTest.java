@@ -61,6 +61,7 @@ class KeyValueCallsTest {
     @Test
     void readsFindTheEntriesAfterWrites() throws Exception {
         run(Call.WRITES);
+        run(Call.HOT_50);
 
         assertThatNoException().isThrownBy(() -> run(Call.ORDERED_READS));
     }
