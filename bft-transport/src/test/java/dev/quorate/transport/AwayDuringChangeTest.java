@@ -91,7 +91,7 @@ class AwayDuringChangeTest {
             client.invoke(Counter.add(1)).get();
             cluster.stop(0);
             ClusterConfig inForce = cluster.config();
-            ClusterConfig next = ClusterChange.of(inForce).fastReads(true).next();
+            ClusterConfig next = ClusterChange.of(inForce).fastReads(false).next();
             client.change(SignedChange.of(inForce, next, cluster.folder().signers(inForce)))
                     .get();
 
@@ -113,7 +113,7 @@ class AwayDuringChangeTest {
         PublicKey next =
                 ClusterFolder.newKey(ClusterFolder.next(cluster.folder().replicaKey(0)));
         cluster.change(change -> change.replicaKey(new ReplicaId(0), next));
-        cluster.change(change -> change.fastReads(true));
+        cluster.change(change -> change.fastReads(false));
         eventually().until(() -> cluster.replica(3).cluster().epoch().number() == 2);
 
         try (TestPeer inEpochOne = TestPeer.member(keys, keys.port(3), keys.replica(0), 1)) {

@@ -34,7 +34,7 @@ class EarlyGreetingTest {
             peer.send(Bytes.fromHex("ff02"));
             eventually().until(() -> malformed() == 2);
 
-            cluster.change(change -> change.fastReads(true));
+            cluster.change(change -> change.fastReads(false));
 
             eventually().until(() -> malformed() > 2);
             assertThat(malformed()).isEqualTo(3);

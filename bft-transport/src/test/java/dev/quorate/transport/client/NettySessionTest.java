@@ -32,6 +32,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -122,7 +123,8 @@ class NettySessionTest {
                     .handle(
                             new ClientEvent.ReplyReceived(
                                     keys.replicaSealer(replica).seal(answer)),
-                            System.nanoTime());
+                            // Or a slow machine would find the id stale, and ask again before it signs.
+                            System.nanoTime() + Duration.ofHours(1).toNanos());
         }
     }
 

@@ -91,14 +91,14 @@ class TestClusterTest {
     void aReplicaThatWasIsolatedDuringAChangeIsNeededAfterwards() {
         try (TestCluster cluster = counters().open()) {
             cluster.isolate(3);
-            assertThat(cluster.change(change -> change.fastReads(true)).fastReads())
-                    .isTrue();
-            assertThat(cluster.config().fastReads()).isTrue();
-            assertThat(cluster.replica(3).cluster().fastReads()).isFalse();
+            assertThat(cluster.change(change -> change.fastReads(false)).fastReads())
+                    .isFalse();
+            assertThat(cluster.config().fastReads()).isFalse();
+            assertThat(cluster.replica(3).cluster().fastReads()).isTrue();
 
             cluster.reconnect(3);
             cluster.awaitCaughtUp();
-            cluster.await("the new epoch", () -> cluster.replica(3).cluster().fastReads());
+            cluster.await("the new epoch", () -> !cluster.replica(3).cluster().fastReads());
             cluster.kill(2);
             assertThat(add(cluster, 1)).isEqualTo(1);
         }

@@ -117,10 +117,10 @@ class OperatorCommandTest {
             assertThat(run(new OperatorCommand(), "limits", cluster).out()).containsPattern("pipelineDepth +9 ");
             assertThat(run(new OperatorCommand(), "fast-reads", cluster, "yes").err())
                     .contains("'on' or 'off'");
-            assertThat(run(new OperatorCommand(), "fast-reads", cluster).out()).isEqualToIgnoringNewLines("off");
-            assertThat(run(new OperatorCommand(), "fast-reads", cluster, "on").out())
-                    .contains("fast reads are allowed", "in force after");
             assertThat(run(new OperatorCommand(), "fast-reads", cluster).out()).isEqualToIgnoringNewLines("on");
+            assertThat(run(new OperatorCommand(), "fast-reads", cluster, "off").out())
+                    .contains("fast reads are not allowed", "in force after");
+            assertThat(run(new OperatorCommand(), "fast-reads", cluster).out()).isEqualToIgnoringNewLines("off");
             assertThat(run(new OperatorCommand(), "verify", cluster, "0").err())
                     .startsWith("quorate: ")
                     .contains("still running, stop it first");

@@ -120,7 +120,7 @@ class OutsideSignerTest {
     @Test
     void aProgramSignsWithASigner() throws Exception {
         ClusterConfig inForce = folder.config();
-        ClusterConfig next = ClusterChange.of(inForce).fastReads(true).next();
+        ClusterConfig next = ClusterChange.of(inForce).fastReads(false).next();
 
         SignedChange signed = SignedChange.of(inForce, next, List.of()).withSignatureOf(inForce, administrator);
 

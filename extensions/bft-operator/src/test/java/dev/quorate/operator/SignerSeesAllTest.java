@@ -39,7 +39,7 @@ class SignerSeesAllTest {
         for (int client = 0; client < CLIENTS; client++) {
             Files.delete(folder.clientKey(client));
         }
-        change = ClusterChange.of(folder.config()).fastReads(true);
+        change = ClusterChange.of(folder.config()).fastReads(false);
     }
 
     private String textOf(ClusterConfig next) {
@@ -70,7 +70,7 @@ class SignerSeesAllTest {
         dir = folder.path().toString();
         terminal.expect(0, "init", dir, "--clients", "1", "--level", String.valueOf(level));
         Files.delete(folder.clientKey(0));
-        change = ClusterChange.of(folder.config()).fastReads(true);
+        change = ClusterChange.of(folder.config()).fastReads(false);
 
         assertThat(sign(2, "# Harmless.\n" + textOf(change.next()))).contains("was edited");
         assertThat(sign(0, textOf(change.next()))).contains("has 1 of the 1 signatures");

@@ -52,13 +52,13 @@ class NewClustersTest {
     @Test
     void aReplicaSyncsTheConfigurationThatReplacesItsOwn() throws Throwable {
         ClusterFolder folder = local();
-        String yaml = ClusterChange.of(folder.config()).fastReads(true).next().toYaml();
+        String yaml = ClusterChange.of(folder.config()).fastReads(false).next().toYaml();
         ClusterConfig next = folder.config()
                 .followedBy(Bytes.wrap(yaml.getBytes(StandardCharsets.UTF_8)), new SequenceNumber(64), Digest.sha256());
 
         List<String> synced = synced(() -> folder.files(0).keep(next));
 
-        assertThat(folder.config().fastReads()).isTrue();
+        assertThat(folder.config().fastReads()).isFalse();
         assertThat(synced).anyMatch(file -> file.contains("cluster.yaml"));
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.InvocationException;
+import dev.quorate.core.runtime.ClientView;
+import dev.quorate.core.runtime.SharedClient;
 import dev.quorate.gateway.ScriptedClient;
 import dev.quorate.gateway.api.Problem;
 import java.util.ArrayList;
@@ -60,5 +62,38 @@ class WorkerClientTest {
                     .completeExceptionally(new InvocationException(InvocationException.Reason.SESSION_EVICTED, "why"));
         }
         assertThat(cluster.calls).hasSize(1);
+    }
+
+    @Test
+    void aReadIsIndependentOfOtherCallersWrites() {
+        final class Session extends ClientView implements SharedClient {
+            Session() {
+                super(cluster);
+            }
+
+            @Override
+            public CompletableFuture<byte[]> invoke(byte[] operation) {
+                return new CompletableFuture<>();
+            }
+
+            @Override
+            public CompletableFuture<byte[]> read(byte[] operation) {
+                return invoke(operation);
+            }
+
+            @Override
+            public CompletableFuture<byte[]> readIndependently(byte[] operation) {
+                return CompletableFuture.completedFuture(operation);
+            }
+        }
+        BftClient served = new WorkerClient(
+                new Session(),
+                (bytes, task) -> {
+                    task.run();
+                    return () -> {};
+                },
+                LARGE);
+
+        assertThat(served.read(new byte[1])).isCompleted();
     }
 }

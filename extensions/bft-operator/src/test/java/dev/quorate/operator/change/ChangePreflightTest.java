@@ -50,7 +50,7 @@ class ChangePreflightTest {
     @ParameterizedTest
     @CsvSource({"READY, 3", "ABSTAINING, 3", "REPAIRING, 0"})
     void replicasThatAbstainDoNotBlockAChange(ReplicaHealth health, int counted) throws IOException {
-        ClusterChange change = changeOf(Protocol.MINBFT, 3).fastReads(true);
+        ClusterChange change = changeOf(Protocol.MINBFT, 3).fastReads(false);
         ChangePreflight preflight = new ChangePreflight(change.inForce(), change.next());
 
         assertThat(preflight.ready(change.inForce(), replica -> health, List.of()))

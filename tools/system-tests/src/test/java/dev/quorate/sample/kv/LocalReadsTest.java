@@ -150,7 +150,7 @@ class LocalReadsTest {
         open(Protocol.PBFT, 4);
         ClusterConfig first = cluster.config();
         new KvClient(cluster.client(0)).put(KEY, VALUE).join();
-        cluster.change(change -> change.fastReads(true));
+        cluster.change(change -> change.fastReads(false));
         cluster.awaitCaughtUp();
         cluster.kill(own);
         Scratch.deleteTree(cluster.folder().storeDirectory(own));
@@ -173,8 +173,8 @@ class LocalReadsTest {
         ClusterConfig first = cluster.config();
         Bytes large = Bytes.wrap(new byte[100_000]);
         new KvClient(cluster.client(0)).put(KEY, large).join();
-        cluster.change(change -> change.fastReads(true));
         cluster.change(change -> change.fastReads(false));
+        cluster.change(change -> change.fastReads(true));
         cluster.awaitCaughtUp();
         IntStream.range(0, own).forEach(cluster::kill);
 

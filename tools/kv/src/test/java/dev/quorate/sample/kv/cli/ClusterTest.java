@@ -121,7 +121,7 @@ class ClusterTest {
         assertThat(json.toString())
                 .startsWith("{protocol=pbft, durability=null, replicas=4, clients=4, pipeline=3, rate=null, "
                         + "requestBytes=1000, replyBytes=2000, stateMib=0, entryBytes=0, workload=null, keys=null, "
-                        + "scanner=false, fastReads=false, warmupSeconds=0.1, seconds="
+                        + "scanner=false, fastReads=true, warmupSeconds=0.1, seconds="
                         + bench.seconds() + ", failed=0, ")
                 .containsPattern("failed=0, warmupViewChanges=\\d+, viewChanges=\\d+, completed=");
         assertThat((Integer) json.get("completed")).isPositive();

@@ -16,6 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Gets that are not ordered. */
 class FastGetTest {
@@ -23,16 +25,14 @@ class FastGetTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void initWritesThemIntoTheConfiguration() throws Exception {
-        Path with = folder.resolve("with");
-        Path without = folder.resolve("without");
-        assertThat(Cli.run("init", with.toString(), "--fast-reads").exitCode()).isZero();
-        assertThat(Cli.run("init", without.toString()).exitCode()).isZero();
+    @ParameterizedTest
+    @CsvSource({"--clients=1, true", "--fast-reads, true", "--no-fast-reads, false"})
+    void initWritesThemIntoTheConfiguration(String option, boolean isOn) throws Exception {
+        Path cluster = folder.resolve("cluster");
+        assertThat(Cli.run("init", cluster.toString(), option).exitCode()).isZero();
 
-        assertThat(ClusterConfig.load(with.resolve("cluster.yaml")).fastReads()).isTrue();
-        assertThat(ClusterConfig.load(without.resolve("cluster.yaml")).fastReads())
-                .isFalse();
+        assertThat(ClusterConfig.load(cluster.resolve("cluster.yaml")).fastReads())
+                .isEqualTo(isOn);
     }
 
     @Test
