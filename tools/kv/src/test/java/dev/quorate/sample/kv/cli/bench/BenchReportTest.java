@@ -49,7 +49,7 @@ class BenchReportTest {
     void oneLoadHasALineForEachQuestion() throws IOException {
         assertThat(print(3, to -> to.report.print(THREE_RUNS, to.out)))
                 .containsExactly(
-                        "pbft, memory, 4 replicas; requests of 0 bytes, replies of 0",
+                        "pbft, memory, 4 replicas, fast reads; requests of 0 bytes, replies of 0",
                         "64 clients, closed loop; medians (and ranges) of 3 runs of 10.0 s after 60.0 s of warm-up",
                         "throughput  3,041 requests/s (2,911 to 3,105), 90570 in all",
                         "offered     9,123 requests/s (8,733 to 9,315), refused 6,082 requests/s (5,822 to 6,210)",
