@@ -374,6 +374,7 @@ class RestoreCommandTest {
         try (KvClient kv = new KvClient(folder(name).connect(client))) {
             for (int i = 0; i < KEYS; i++) {
                 assertThat(kv.get(key(i)).get()).as("key %d", i).isPresent();
+                kv.size().get(); // Unlike a get, it takes a position.
             }
             kv.put(key(KEYS), Bytes.EMPTY).get();
             assertThat(kv.size().get()).isEqualTo(KEYS + 1);
