@@ -32,34 +32,14 @@ final class ReadShare {
     /** While other work runs, debt is repaid this many times more slowly. */
     private static final int WORK_PER_READ = 5;
 
-    static final class Waiting {
-        final Effect.Read read;
-        final Consumer<Event> done;
-        /** The number of the last task before it, whose effects it must see. */
-        private final long lastTask;
-
-        private final long since;
-
-        private Waiting(Effect.Read read, Consumer<Event> done, long lastTask, long since) {
-            this.read = read;
-            this.done = done;
-            this.lastTask = lastTask;
-            this.since = since;
-        }
-
-        private ClientId client() {
-            return read.read().client();
-        }
-    }
-
     private final Supplier<Limits> limits;
     /** Those behind other tasks. */
-    private final Deque<Waiting> arrived = new ArrayDeque<>();
+    private final Deque<WaitingRead> arrived = new ArrayDeque<>();
 
     /** The value of {@link #repaid} at which each resting client may read again. */
     private final Map<ClientId, Long> resting = new TreeMap<>();
 
-    private final FairQueue<Waiting> ready = new FairQueue<>();
+    private final FairQueue<WaitingRead> ready = new FairQueue<>();
     private long tasksQueued;
     private long tasksBegun;
     private boolean isInTask;
@@ -73,7 +53,7 @@ final class ReadShare {
     }
 
     synchronized void add(Effect.Read read, Consumer<Event> done, long now) {
-        arrived.add(new Waiting(read, done, tasksQueued, now));
+        arrived.add(new WaitingRead(read, done, tasksQueued, now));
     }
 
     /** The tasks that have not begun are about to be dropped, and a turn may be among them. */
@@ -121,18 +101,18 @@ final class ReadShare {
         return hasTurn;
     }
 
-    private Waiting first() {
+    private WaitingRead first() {
         return ready.first((client, bytes) -> resting.containsKey(client));
     }
 
     /** Takes the next read of this turn. Empty ends the turn. */
-    synchronized Optional<Waiting> next(long now) {
+    synchronized Optional<WaitingRead> next(long now) {
         repay(now);
         while (!arrived.isEmpty() && arrived.peek().lastTask <= tasksBegun) {
-            Waiting read = arrived.remove();
+            WaitingRead read = arrived.remove();
             ready.add(read.client(), read, 0);
         }
-        Waiting first = isWorkWaiting() && commonDebt > slice() ? null : first();
+        WaitingRead first = isWorkWaiting() && commonDebt > slice() ? null : first();
         hasTurn = first != null;
         if (hasTurn) {
             ready.take(first.client(), first, 0);
@@ -145,14 +125,14 @@ final class ReadShare {
     }
 
     /** Whether it is too late: a local read has timed out, and a fast one is better ordered. */
-    boolean isStale(Waiting waiting, long now) {
+    boolean isStale(WaitingRead waiting, long now) {
         long patience = Read.isLocal(waiting.read.read())
                 ? limits.get().period(Limit.CLIENT_TIMEOUT).toNanos()
                 : slice() * SLICES_IN_A_RETRY / 2;
-        return now - waiting.since > patience;
+        return now - waiting.sinceNanos > patience;
     }
 
-    synchronized void onRead(Waiting read, long began, long now) {
+    synchronized void onRead(WaitingRead read, long began, long now) {
         long spent = now - began;
         ready.charge(read.client(), spent, 0);
         if (isWorkWaiting()) {

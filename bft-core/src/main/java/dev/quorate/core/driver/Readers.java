@@ -24,37 +24,16 @@ import java.util.function.Consumer;
  * <p>Bounds: the reads that the protocol has admitted; one state for each reader, and one for all reads that wait.
  */
 final class Readers {
-    private static final class Waiting {
-        private final Effect.Read read;
-        private final Consumer<Event> done;
-
-        /** The number of the last task before it, whose effects it must see. */
-        private final long lastTask;
-
-        private final long since;
-
-        private Waiting(Effect.Read read, Consumer<Event> done, long lastTask, long since) {
-            this.read = read;
-            this.done = done;
-            this.lastTask = lastTask;
-            this.since = since;
-        }
-
-        private ClientId client() {
-            return read.read().client();
-        }
-    }
-
-    private record Running(int reader, Waiting waiting, Committed state, long began) {}
+    private record Running(int reader, WaitingRead waiting, Committed state, long began) {}
 
     private final ServiceRunner service;
     private final Host host;
     private final int count;
 
     /** Those behind the service's tasks. */
-    private final Deque<Waiting> arrived = new ArrayDeque<>();
+    private final Deque<WaitingRead> arrived = new ArrayDeque<>();
 
-    private final FairQueue<Waiting> ready = new FairQueue<>();
+    private final FairQueue<WaitingRead> ready = new FairQueue<>();
 
     /** By their readers. */
     private final Map<Integer, Running> running = new TreeMap<>();
@@ -73,7 +52,7 @@ final class Readers {
     /** On the thread that queues the service's tasks, so that an idle service stays idle meanwhile. */
     void add(Effect.Read read, Consumer<Event> done, long lastTask) {
         synchronized (this) {
-            arrived.add(new Waiting(read, done, lastTask, host.nanoTime()));
+            arrived.add(new WaitingRead(read, done, lastTask, host.nanoTime()));
             if (lastTask == lastEndedTask) {
                 admit();
             }
@@ -92,7 +71,7 @@ final class Readers {
 
     private void admit() {
         while (!arrived.isEmpty() && arrived.peek().lastTask <= lastEndedTask) {
-            Waiting read = arrived.remove();
+            WaitingRead read = arrived.remove();
             ready.add(read.client(), read, 0);
         }
         replaceLatest(ready.isEmpty() ? null : service.committed());
@@ -127,7 +106,7 @@ final class Readers {
     }
 
     private synchronized Optional<Running> take() {
-        Waiting first = running.size() < count ? ready.first((client, _) -> readersOf(client) == count - 1) : null;
+        WaitingRead first = running.size() < count ? ready.first((client, _) -> readersOf(client) == count - 1) : null;
         if (first == null) {
             return Optional.empty();
         }
@@ -151,8 +130,8 @@ final class Readers {
 
     /** A fast read is as patient as a local one: ordered, a long read would hold up all writes. */
     private Runnable perform(Running read) {
-        Waiting waiting = read.waiting();
-        Event answer = read.began() - waiting.since > timeoutNanos()
+        WaitingRead waiting = read.waiting();
+        Event answer = read.began() - waiting.sinceNanos > timeoutNanos()
                 ? Event.ReadDone.postponed(waiting.read.read())
                 : read.state().read(read.reader(), waiting.read);
         return () -> {

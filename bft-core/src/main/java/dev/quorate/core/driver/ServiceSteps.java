@@ -186,13 +186,13 @@ public class ServiceSteps {
 
     private void readInTurn(Runnable turnEnded) {
         long began = host.nanoTime();
-        Optional<ReadShare.Waiting> next = reads.next(began);
+        Optional<WaitingRead> next = reads.next(began);
         if (next.isEmpty()) {
             resumeReads();
             turnEnded.run();
             return;
         }
-        ReadShare.Waiting waiting = next.get();
+        WaitingRead waiting = next.get();
         Question read = reads.isStale(waiting, began)
                 ? () -> Event.ReadDone.postponed(waiting.read.read())
                 : () -> service.call(waiting.read, waiting.done);

@@ -25,69 +25,25 @@ final class ReadStamp {
         latest = writes.since();
     }
 
-    /** The stamp of what has been read through {@link #watch}. */
+    /** The stamp of all that has been read. */
     SequenceNumber finish() {
         walks.forEach(Walk::note);
         return latest;
     }
 
-    private void note(Bytes first, Optional<Bytes> last, boolean includesLast) {
+    /** The read depends on these keys. Without an end, on all from the first on. */
+    void note(Bytes first, Optional<Bytes> last, boolean includesLast) {
         if (last.filter(end -> end.compareTo(first) < 0).isEmpty()) {
             SequenceNumber written = writes.lastWrite(first, last, includesLast, position);
             latest = written.isAfter(latest) ? written : latest;
         }
     }
 
-    StateMap watch(StateMap map) {
-        return new Watched(map);
-    }
-
-    private final class Watched implements StateMap {
-        private final StateMap map;
-
-        private Watched(StateMap map) {
-            this.map = map;
-        }
-
-        @Override
-        public Optional<Bytes> get(Bytes key) {
-            note(key, Optional.of(key), true);
-            return map.get(key);
-        }
-
-        @Override
-        public void put(Bytes key, Bytes value) {
-            map.put(key, value);
-        }
-
-        @Override
-        public boolean delete(Bytes key) {
-            return map.delete(key);
-        }
-
-        @Override
-        public Iterable<Entry> range(Bytes from, Optional<Bytes> to) {
-            Iterable<Entry> entries = map.range(from, to);
-            return () -> new Walk(entries.iterator(), from, to, false);
-        }
-
-        @Override
-        public Iterable<Entry> descending(Bytes from, Optional<Bytes> to) {
-            Iterable<Entry> entries = map.descending(from, to);
-            return () -> new Walk(entries.iterator(), from, to, true);
-        }
-
-        @Override
-        public long size() {
-            note(Bytes.EMPTY, Optional.empty(), false);
-            return map.size();
-        }
-
-        @Override
-        public long bytes() {
-            note(Bytes.EMPTY, Optional.empty(), false);
-            return map.bytes();
-        }
+    /** The read depends on as much of a range as it takes from the returned iterator. */
+    Iterator<StateMap.Entry> follow(
+            Iterator<StateMap.Entry> entries, Bytes from, Optional<Bytes> to, boolean descends) {
+        walks.add(new Walk(entries, from, to, descends));
+        return walks.getLast();
     }
 
     private final class Walk implements Iterator<StateMap.Entry> {
@@ -104,7 +60,6 @@ final class ReadStamp {
             this.from = from;
             this.to = to;
             this.descends = descends;
-            walks.add(this);
         }
 
         @Override

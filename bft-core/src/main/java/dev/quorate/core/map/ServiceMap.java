@@ -423,7 +423,7 @@ public final class ServiceMap {
 
     /** The {@link #view} as the service sees it. */
     public StateMap visibleView() {
-        return stamp == null ? visible(reading()) : stamp.watch(visible(reading()));
+        return visible(reading());
     }
 
     public ReservedKeys reserved() {
@@ -434,7 +434,7 @@ public final class ServiceMap {
         Budget budget = running;
         Optional.ofNullable(migrating).ifPresent(pin -> pin.lend(tree));
         return Transaction.reading(tree, budget != null && budget.isOfThisThread() ? budget : Budget.unlimited())
-                .noting(ruleInputs);
+                .noting(ruleInputs, stamp);
     }
 
     /**

@@ -54,6 +54,9 @@ final class Transaction implements StateMap {
 
     private Predicate<Bytes> isTallied = key -> false;
 
+    /** Null unless a reader reads. */
+    private ReadStamp stamp;
+
     /** Null unless reads are stamped. */
     private RecentWrites recent;
 
@@ -84,9 +87,10 @@ final class Transaction implements StateMap {
         return new Transaction(tree, null, budget, false, written -> {}, read -> {});
     }
 
-    /** From now on, notes the keys that are read, unless {@code noted} is null. */
-    Transaction noting(WatchPermissions.Inputs noted) {
-        inputs = noted;
+    /** From now on, notes the keys that are read, for those of the two that are not null. */
+    Transaction noting(WatchPermissions.Inputs ofRule, ReadStamp ofReader) {
+        inputs = ofRule;
+        stamp = ofReader;
         return this;
     }
 
@@ -106,6 +110,13 @@ final class Transaction implements StateMap {
     }
 
     private void note(Bytes first, Bytes last) {
+        noteForRule(first, last);
+        if (stamp != null) {
+            stamp.note(first, Optional.ofNullable(last), true);
+        }
+    }
+
+    private void noteForRule(Bytes first, Bytes last) {
         if (inputs != null) {
             inputs.onRead(first, Optional.ofNullable(last));
         }
@@ -210,13 +221,14 @@ final class Transaction implements StateMap {
     private Iterable<Entry> walk(Bytes from, Optional<Bytes> to, boolean descends) {
         Objects.requireNonNull(from, "from");
         Objects.requireNonNull(to, "to");
-        note(from, to.orElse(null));
+        noteForRule(from, to.orElse(null));
         Tree now = tree;
         lender.accept(now);
         return () -> {
             requireOpen();
             budget.onRead(0);
-            return whileOpen(now, descends ? now.descending(from, to) : now.range(from, to));
+            Iterator<Entry> entries = descends ? now.descending(from, to) : now.range(from, to);
+            return whileOpen(now, stamp == null ? entries : stamp.follow(entries, from, to, descends));
         };
     }
 

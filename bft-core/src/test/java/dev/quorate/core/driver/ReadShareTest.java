@@ -37,7 +37,7 @@ class ReadShareTest {
     private List<Integer> turn(IntToLongFunction millisOfClient) {
         List<Integer> served = new ArrayList<>();
         if (share.claimTurn(() -> now)) {
-            for (Optional<ReadShare.Waiting> next = share.next(now); next.isPresent(); next = share.next(now)) {
+            for (Optional<WaitingRead> next = share.next(now); next.isPresent(); next = share.next(now)) {
                 int client = next.get().read.read().client().value();
                 long began = now;
                 now += millisOfClient.applyAsLong(client) * MILLI;
@@ -116,10 +116,10 @@ class ReadShareTest {
     @Test
     void aLocalReadIsGivenUpOnlyWithItsClient() {
         add(0, 1);
-        ReadShare.Waiting local = share.next(now).orElseThrow();
+        WaitingRead local = share.next(now).orElseThrow();
         lastNumber = 0;
         add(0, 1);
-        ReadShare.Waiting fast = share.next(now).orElseThrow();
+        WaitingRead fast = share.next(now).orElseThrow();
 
         assertThat(share.isStale(fast, now + 300 * MILLI)).isTrue();
         assertThat(share.isStale(local, now + 9_000 * MILLI)).isFalse();
@@ -136,7 +136,7 @@ class ReadShareTest {
         long rested = -1;
         while (rested < 0) {
             long batch = share.onTaskQueued();
-            for (Optional<ReadShare.Waiting> next = share.next(now); next.isPresent(); next = share.next(now)) {
+            for (Optional<WaitingRead> next = share.next(now); next.isPresent(); next = share.next(now)) {
                 boolean isShort = next.get().read.read().client().value() == 0;
                 long began = now;
                 now += (isShort ? 70 : 1_100) * MILLI;
@@ -165,7 +165,7 @@ class ReadShareTest {
         run(batch, 1);
         long since = now;
         add(1, 1);
-        ReadShare.Waiting read = share.next(now).orElseThrow();
+        WaitingRead read = share.next(now).orElseThrow();
         while (read.read.read().client().value() == 1) {
             add(1, 1);
             long began = now;
