@@ -120,7 +120,11 @@ public final class HostedObjects {
         serve(new HostedObject(Declarations.class, () -> new Catalogue(tables), tables, this::onFieldChanged));
     }
 
-    /** @param factory what the user has passed, and {@code object} calls */
+    /**
+     * Hosts another object.
+     *
+     * @param factory what the user has passed, and {@code object} calls
+     */
     public void add(Class<?> type, Object factory, Function<? super Agreed, ?> object) {
         if (objects.containsKey(Names.of(type))) {
             throw new UnfitException("two interfaces are named " + Names.of(type) + ": rename one");
