@@ -13,9 +13,9 @@ import dev.quorate.core.message.StatePart;
 import dev.quorate.core.message.Stripe;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Notice;
+import dev.quorate.core.smr.policy.link.BatchId;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.core.wire.Validation;
-import dev.quorate.crypto.Digest;
 import dev.quorate.simulator.fault.RunPlan;
 import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.node.World;
@@ -34,8 +34,9 @@ import java.util.Set;
  * Checks {@code bounded-repeats} on the wire, between correct members, while the links lose nothing and keep their order.
  *
  * <p>It tracks state parts and frames above 16 KiB after the faults heal.
- * Frames are <i>copies</i> if they bring one receiver the same batch, request, result or part, whatever the sender or
- * message type. A proposal's stripes together are its first copy. Counting begins afresh with each start, epoch and view.
+ * Frames are <i>copies</i> if they bring one receiver the same batch for the same position, or the same request, result or
+ * part, whatever the sender or message type. A Byzantine primary may propose one batch at many positions, and each needs its proposal.
+ * A proposal's stripes together are its first copy. Counting begins afresh with each start, epoch and view.
  *
  * <p>At most two copies may be in flight on a link. Without faulty members, later copies may also total no more bytes than the
  * first copies, plus two of the largest frames per replica. Forwarded requests do not count towards that total after a PBFT
@@ -104,7 +105,7 @@ public final class RepeatsChecker {
                 && applied.effect() instanceof Effect.Broadcast all
                 && world.now() > cluster.calmSinceNanos()
                 && Stripe.isUsedFor(all.message().frame().length(), cluster.config())
-                && body(all.message().message()) instanceof Digest batch) {
+                && body(all.message().message()) instanceof BatchId batch) {
             striped.add(batch);
         }
     }
@@ -182,11 +183,11 @@ public final class RepeatsChecker {
                 && earlier.stream().noneMatch(copy -> copy.from().equals(frame.from()));
     }
 
-    private static Object body(Message message) {
+    static Object body(Message message) {
         return switch (message) {
-            case PrePrepare proposal -> proposal.digest();
-            case MinPrepare proposal -> proposal.digest();
-            case BatchBody fetched -> fetched.batch().digest();
+            case PrePrepare proposal -> new BatchId(proposal.sequenceNumber(), proposal.digest());
+            case MinPrepare proposal -> new BatchId(proposal.sequenceNumber(), proposal.digest());
+            case BatchBody fetched -> BatchId.of(fetched);
             case StatePart part ->
                 List.of(
                         part.sequenceNumber(),
