@@ -139,6 +139,19 @@ class FastReadsTest {
     }
 
     @Test
+    void aReadThatHasOutlastedManyOthersDoesNotRunAgain() {
+        replica.on(read(0, 1)).whatever();
+        for (long number = 2; number <= 1100; number++) {
+            replica.on(read(0, number)).whatever();
+            replica.on(new Event.ReadDone(id(0, number), seq(0), Result.ok(bytes("v"))))
+                    .whatever();
+        }
+        replica.on(new Event.ReadDone(id(0, 1), seq(0), Result.ok(bytes("v")))).whatever();
+
+        replica.on(read(0, 1)).answersRead(cannotRead(id(0, 1))).nothingElse();
+    }
+
+    @Test
     void readsAreRefusedUnlessTheConfigurationAllowsThem() {
         Steps.backup(1).on(read(0, 1)).rejects(RejectionReason.NOT_PERMITTED).nothingElse();
     }

@@ -157,14 +157,15 @@ class FastReadTest {
     }
 
     @Test
-    void aReadThatTooFewHaveAnsweredIsRepeatedUntilItsDeadline() {
+    void aReadThatTooFewHaveAnsweredIsRepeatedToTheOthersUntilItsDeadline() {
         ClientSteps repeating = ClientSteps.withFastReads();
         repeating.reads(11, "get").whatever().repliesToRead(0, 1, 20, "new").repliesToRead(1, 1, 20, "new");
 
         repeating
                 .waits(9_999)
                 .readTimerFires(1)
-                .sendsReadToAll(1, "get")
+                .sendsRead(2, 1)
+                .sendsRead(3, 1)
                 .startsReadTimer(1, 100)
                 .nothingElse();
         repeating
