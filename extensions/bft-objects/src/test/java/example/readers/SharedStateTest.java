@@ -11,18 +11,25 @@ import dev.quorate.objects.tools.ToolboxRules;
 import dev.quorate.testing.LocalEffectsOnly;
 import java.io.StringWriter;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.h2.jdbc.JdbcConnection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -87,6 +94,27 @@ class SharedStateTest {
         assertThat(sharedBy(() -> new Ordinary(total, settings))).isEmpty();
     }
 
+    private static final class Ranking implements Greeter {
+        private static final Comparator<Map.Entry<String, Integer>> BY_VALUE = Map.Entry.comparingByValue();
+        private static final ThreadLocal<StringBuilder> LINE = ThreadLocal.withInitial(StringBuilder::new);
+
+        @Override
+        public int greet(int number) {
+            note(number);
+            return BY_VALUE.compare(Map.entry("ann", 1), Map.entry("bob", number));
+        }
+
+        @LocalEffectsOnly
+        private void note(int number) {
+            LINE.get().append(number);
+        }
+    }
+
+    @Test
+    void comparatorsAndThreadLocalsShareNoElements() {
+        assertThat(sharedBy(Ranking::new)).isEmpty();
+    }
+
     @Test
     void theToolboxHasReaders() {
         ObjectService toolbox = Toolbox.service(ToolboxRules.forNewCluster().openToAll());
@@ -141,13 +169,64 @@ class SharedStateTest {
         List<Integer> list = new ArrayList<>();
         long[] sum = {0};
         StringWriter text = new StringWriter();
-        return Stream.of(list::add, number -> sum[0] += number, text::write, new Tally());
+        Map<Integer, List<Integer>> groups = new ConcurrentHashMap<>();
+        List<Integer> other = new ArrayList<>();
+        char[] digit = new char[1];
+        return Stream.of(
+                list::add,
+                number -> sum[0] += number,
+                text::write,
+                new Tally(),
+                number -> groups.computeIfAbsent(number, _ -> new ArrayList<>()).add(number),
+                number -> List.of(list, other).forEach(each -> each.add(number)),
+                number -> new LinkedBlockingQueue<>(List.of(number)).drainTo(list),
+                number -> String.valueOf(number).getChars(0, 1, digit, 0));
     }
 
     @ParameterizedTest
     @MethodSource("unsafeSinks")
     void whatTheFactoryHandsToEveryInstanceMustBeThreadSafe(IntConsumer sink) {
         assertThat(sharedBy(() -> new Reporting(sink))).isPresent();
+    }
+
+    @Test
+    void anAtomicReferenceDoesNotProtectWhatTheFactoryTakesFromIt() {
+        AtomicReference<Tally> tally = new AtomicReference<>(new Tally());
+        assertThat(sharedBy(() -> new Reporting(tally.get()))).isPresent();
+    }
+
+    private static final class Packing implements Greeter {
+        private static final byte[] SCRATCH = new byte[Integer.BYTES];
+
+        @Override
+        public int greet(int number) {
+            ByteBuffer.wrap(SCRATCH).putInt(number);
+            return SCRATCH[0];
+        }
+    }
+
+    @Test
+    void anArrayMayChangeThroughABufferAroundIt() {
+        assertThat(sharedBy(Packing::new).orElseThrow()).contains("Packing.SCRATCH");
+    }
+
+    private static final class Auditing implements Greeter {
+        @Override
+        @LocalEffectsOnly
+        public int greet(int number) {
+            try (JdbcConnection log = new JdbcConnection("jdbc:h2:mem:", null, null, null, false)) {
+                return log.createStatement().executeUpdate("insert into greetings values (1)");
+            } catch (SQLException e) {
+                return 0;
+            }
+        }
+    }
+
+    /** A whole search would hold up the replica's start for about a minute, or longer. */
+    @Test
+    @Tag("long")
+    void theSearchGivesUpOnALargeLibrary() {
+        assertThat(sharedBy(Auditing::new).orElseThrow()).contains("too much code");
     }
 
     @Test
@@ -175,6 +254,26 @@ class SharedStateTest {
     @Test
     void aConcurrentMapDoesNotProtectItsLists() {
         assertThat(sharedBy(Grouping::new).orElseThrow()).contains("the elements of", "Grouping.GROUPS");
+    }
+
+    private record Group(List<Integer> members) {}
+
+    private static final class Gathering implements Greeter {
+        private static final Map<Integer, Group> GROUPS = new ConcurrentHashMap<>();
+
+        @Override
+        @LocalEffectsOnly
+        public int greet(int number) {
+            GROUPS.computeIfAbsent(number % 2, _ -> new Group(new ArrayList<>()))
+                    .members()
+                    .add(number);
+            return number;
+        }
+    }
+
+    @Test
+    void aRecordInAConcurrentMapDoesNotProtectItsLists() {
+        assertThat(sharedBy(Gathering::new).orElseThrow()).contains("the elements of", "Gathering.GROUPS");
     }
 
     private static final class Seeded implements Greeter {

@@ -24,6 +24,9 @@ final class Held implements Referent {
     /** Null unless code changes it through the JDK, or as an array. */
     Site changedAt;
 
+    /** Whether the JDK has got it in a way that may hide a change from the search. */
+    boolean isOutOfSight;
+
     boolean isSaved;
 
     Held(Object value, Optional<Field> origin) {

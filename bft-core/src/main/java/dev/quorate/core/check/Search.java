@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Follows the code from its entry points, breadth first, until nothing new is learnt. */
@@ -40,17 +41,23 @@ final class Search {
 
     /** Returns what the code must not reach. The {@link Heap} judges its state afterwards. */
     List<Finding> run() {
-        run(MAX_FINDINGS);
+        runWhile(() -> findings.size() < MAX_FINDINGS);
         return List.copyOf(findings.values());
     }
 
     /** For a search that only looks for changes to the heap. */
     void runToEnd() {
-        run(Integer.MAX_VALUE);
+        runWhile(() -> true);
     }
 
-    private void run(int maxFindings) {
-        while (findings.size() < maxFindings && !(agenda.isEmpty() && afterwards.isEmpty())) {
+    /** The same, but gives up and returns false if it reaches more methods than this. */
+    boolean runWithin(int maxMethods) {
+        runWhile(() -> routines.size() <= maxMethods);
+        return routines.size() <= maxMethods;
+    }
+
+    private void runWhile(BooleanSupplier goesOn) {
+        while (goesOn.getAsBoolean() && !(agenda.isEmpty() && afterwards.isEmpty())) {
             (agenda.isEmpty() ? afterwards : agenda).remove().run();
         }
     }
@@ -128,6 +135,8 @@ final class Search {
             if (referent instanceof Referent.Closure
                     || (referent instanceof Held held && !Trust.isOfJdk(held.type()))) {
                 container.referents.add(referent);
+            } else if (referent instanceof Held held) {
+                held.isOutOfSight = true;
             }
         });
     }

@@ -43,6 +43,9 @@ public final class ServiceCheck {
     /** How many objects tell two instances of a service apart. */
     private static final int MAX_PARTS = 256;
 
+    /** Code that only logs may call a whole library, whose search would hold up a replica's start. */
+    private static final int MAX_SHARED_METHODS = 3000;
+
     /** What has passed, for each class. The values are of the JDK's classes, so they keep no class loader alive. */
     private static final ClassValue<Set<String>> PASSED = new ClassValue<>() {
         @Override
@@ -115,8 +118,9 @@ public final class ServiceCheck {
         Held held = heap.hold(factory, Optional.empty());
         search.calls.callBack(
                 calls, held, factory instanceof Supplier ? Supplier.class : Function.class, search.newFlow());
-        search.runToEnd();
-        return new SharedState(classes, heap).firstUnsafe(held);
+        return search.runWithin(MAX_SHARED_METHODS)
+                ? new SharedState(classes, heap, held).firstUnsafe()
+                : Optional.of("too much code to tell whether it is thread-safe");
     }
 
     private Optional<String> refusalOf(Object root, Class<?> type, Consumer<Held> enter) {

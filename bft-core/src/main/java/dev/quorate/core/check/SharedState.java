@@ -7,6 +7,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,16 +33,19 @@ final class SharedState {
 
     private final Classes classes;
     private final Heap heap;
+    private final Held factory;
     private final Set<Held> seen = new HashSet<>();
+    private final Set<Class<?>> seenRecords = new HashSet<>();
 
     /** @param heap after a search through all code that the instances and their factory run */
-    SharedState(Classes classes, Heap heap) {
+    SharedState(Classes classes, Heap heap, Held factory) {
         this.classes = classes;
         this.heap = heap;
+        this.factory = factory;
     }
 
     /** Names something shared that breaks the rule. */
-    Optional<String> firstUnsafe(Held factory) {
+    Optional<String> firstUnsafe() {
         return heap.statics().stream()
                 .flatMap(slot -> inSlot(slot).stream())
                 .findFirst()
@@ -61,13 +65,11 @@ final class SharedState {
         if (!seen.add(held)) {
             return Optional.empty();
         } else if (isSafe(type)) {
-            // A concurrent map does not protect the lists in it.
-            return held.origin
-                    .filter(field ->
-                            field.getType().isInstance(held.value) && !hasSafeArguments(field.getGenericType()))
-                    .map(_ -> "the elements of " + name);
+            return hasSafeElements(held) ? Optional.empty() : Optional.of("the elements of " + name);
         } else if (held.changedAt != null) {
             return Optional.of(name + ", which is changed at " + held.changedAt);
+        } else if (held.isOutOfSight && (type.isArray() || held.isContainer()) && !UnsavedState.isUnmodifiable(held)) {
+            return Optional.of(name + ", which may be changed through the JDK");
         }
         // The search has not seen what trusted code does with its fields. So all of them count, and must be final.
         List<Field> unseen = trustedFields(type);
@@ -91,16 +93,35 @@ final class SharedState {
                                         && SAFE_IN_JDK.matcher(each.getName()).matches()));
     }
 
-    private static boolean hasSafeArguments(Type type) {
-        return !(type instanceof ParameterizedType generic)
-                || Stream.of(generic.getActualTypeArguments()).allMatch(SharedState::isSafeElement);
+    /** A concurrent map does not protect the lists in it. Only a field declares the elements: a lambda's variables are erased. */
+    private boolean hasSafeElements(Held held) {
+        boolean sharesElements = held.type().getTypeParameters().length > 0
+                && held.type().getPackageName().startsWith("java.util")
+                && !(held.value instanceof Comparator);
+        return !sharesElements
+                || held.origin
+                        .filter(field -> field.getType().isInstance(held.value))
+                        .map(field -> hasSafeArguments(field.getGenericType()))
+                        .orElse(Trust.isOfQuorate(factory.type()));
     }
 
-    private static boolean isSafeElement(Type type) {
+    private boolean hasSafeArguments(Type type) {
+        return !(type instanceof ParameterizedType generic)
+                || Stream.of(generic.getActualTypeArguments()).allMatch(this::isSafeElement);
+    }
+
+    private boolean isSafeElement(Type type) {
         Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
         return raw instanceof Class<?> known
-                && (known.isEnum() || known.isRecord() || isSafe(known))
+                && (known.isPrimitive() || known.isEnum() || isSafe(known) || isSafeRecord(known))
                 && hasSafeArguments(type);
+    }
+
+    private boolean isSafeRecord(Class<?> type) {
+        return type.isRecord()
+                && (!seenRecords.add(type)
+                        || Stream.of(type.getRecordComponents())
+                                .allMatch(part -> isSafeElement(part.getGenericType())));
     }
 
     /** Whether the part that it inherits from the JDK has no hidden state. */

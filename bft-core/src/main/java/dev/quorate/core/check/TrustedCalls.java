@@ -25,6 +25,9 @@ final class TrustedCalls {
     private static final Set<String> MAKING_TEXT =
             Set.of("toString", "valueOf", "append", "format", "formatted", "print", "stringPlus");
 
+    /** These fill an array, or return a buffer that may, though {@link SafeMembers} lists no change. */
+    private static final Set<String> WRITING_TO_ARRAYS = Set.of("wrap", "getChars");
+
     /** The classes of Quorate that talk to a cluster. */
     private static final Set<String> CLIENTS =
             Set.of("dev.quorate.core.BftClient", "dev.quorate.core.ClusterFolder", "dev.quorate.objects.ObjectClient");
@@ -56,6 +59,11 @@ final class TrustedCalls {
     void invoke(Call call) {
         boolean isOfJdk = Trust.isOfJdk(call.owner());
         Optional<SafeMembers.Entry> safe = isOfJdk ? SafeMembers.find(call) : Optional.of(SafeMembers.Entry.READS);
+        if (safe.isEmpty() || (isOfJdk && WRITING_TO_ARRAYS.contains(call.name()))) {
+            call.operands()
+                    .forEach(operand ->
+                            search.calls.forEachHeld(operand, Object.class, held -> held.isOutOfSight = true));
+        }
         if (safe.isEmpty() || CLIENTS.contains(call.owner().getName())) {
             refuse(call);
             return;

@@ -184,7 +184,7 @@ final class UnsavedState {
                 : name.startsWith("java.util.concurrent.atomic.");
     }
 
-    private static boolean isUnmodifiable(Held held) {
+    static boolean isUnmodifiable(Held held) {
         String name = held.type().getName();
         return name.startsWith("java.util.ImmutableCollections")
                 || name.startsWith("java.util.Collections$Unmodifiable")
