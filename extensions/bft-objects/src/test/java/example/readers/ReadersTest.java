@@ -8,8 +8,11 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.message.Read;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
+import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event.ReadDone;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.crypto.Bytes;
 import dev.quorate.junit.TestCluster;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.objects.ObjectService;
@@ -22,6 +25,7 @@ import dev.quorate.simulator.SimulationResult;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.observation.Situation;
 import dev.quorate.testing.LocalEffectsOnly;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -122,6 +126,22 @@ class ReadersTest {
         replica.write(shelf -> shelf.remove(1));
         replica.write(shelf -> shelf.put(2, 2));
         assertThat(replica.read(shelf -> shelf.get(1)).stamp().value()).isEqualTo(2);
+    }
+
+    @Test
+    void aRestoredReplicaGivesTheSameStampThoughItsFieldsHoldOtherReferences() throws IOException {
+        SteppedService restored = new SteppedService(ObjectService.of(Shelf.class, Shelf.Stock::new));
+        replica.write(Shelf::open);
+        restored.write(Shelf::count);
+        ServiceRunner.PendingSnapshot snapshot =
+                replica.runner.takeSnapshot(new Effect.TakeSnapshot(replica.position(), Bookkeeping.of(Bytes.EMPTY)));
+        snapshot.storeMap();
+        restored.runner.install(
+                new Effect.InstallState(replica.position(), snapshot.write().image()));
+
+        replica.write(Shelf::open);
+        restored.write(Shelf::open);
+        assertThat(restored.read(Shelf::fields)).isEqualTo(replica.read(Shelf::fields));
     }
 
     @Test

@@ -23,6 +23,8 @@ public interface Shelf {
 
     void count();
 
+    void open();
+
     @ReadOnly
     Optional<Integer> get(int key);
 
@@ -50,6 +52,7 @@ public interface Shelf {
         private final StoredIndex<Integer, Integer, Integer> byValue = values.indexBy(value -> value);
         private final TreeMap<String, List<Integer>> tags = new TreeMap<>(Comparator.reverseOrder());
         private long counter;
+        private String sign = "closed";
 
         @Override
         public boolean admits(ClientId client, String method) {
@@ -74,6 +77,11 @@ public interface Shelf {
         @Override
         public void count() {
             counter++;
+        }
+
+        @Override
+        public void open() {
+            sign = "open";
         }
 
         @Override
@@ -106,7 +114,7 @@ public interface Shelf {
 
         @Override
         public String fields() {
-            return counter + " " + tags;
+            return counter + " " + tags + " " + sign;
         }
 
         @Override

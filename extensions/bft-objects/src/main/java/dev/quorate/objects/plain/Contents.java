@@ -10,10 +10,12 @@ import java.io.UncheckedIOException;
 import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * What a collection or a map held at the end of a call: the references of its elements, and the bytes of those that can change in
@@ -288,8 +290,20 @@ final class Contents {
     }
 
     private long checksum(int index) {
-        byte[] bytes = copies == null || copies[index] == null ? codec.encode(element(index)) : copies[index].bytes;
-        return Digest.sha256(bytes).toBytes().unsafeBuffer().getLong();
+        return Digest.sha256(bytes(index)).toBytes().unsafeBuffer().getLong();
+    }
+
+    private byte[] bytes(int index) {
+        return copies == null || copies[index] == null ? codec.encode(element(index)) : copies[index].bytes;
+    }
+
+    /** Whether both would be written alike. Unlike {@link #changeFrom}, this trusts no checksum. */
+    boolean hasValuesOf(Contents before) {
+        return this == before
+                || (size() == before.size()
+                        && IntStream.range(0, size())
+                                .allMatch(i -> (keys[i] == before.keys[i] && shares(i, before, i))
+                                        || Arrays.equals(bytes(i), before.bytes(i))));
     }
 
     private long sum(boolean isDistinct) {

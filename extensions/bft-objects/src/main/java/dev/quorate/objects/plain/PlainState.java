@@ -301,10 +301,11 @@ public final class PlainState {
             saved = state.saved;
         }
 
-        /** Whether it is certain to hold what an earlier one held. */
+        /** Whether it holds the values that an earlier one held. Replicas must agree on that, whichever references they share. */
         public boolean isSameAs(Frozen earlier) {
             return fields.equals(earlier.fields)
-                    && IntStream.range(0, saved.length).allMatch(i -> isSame(i, earlier.saved));
+                    && IntStream.range(0, saved.length)
+                            .allMatch(i -> saved[i].contents().hasValuesOf(earlier.saved[i].contents()));
         }
 
         private boolean isSame(int field, Saved[] earlier) {
