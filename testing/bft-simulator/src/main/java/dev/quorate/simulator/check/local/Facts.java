@@ -7,9 +7,12 @@ import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.message.MessageType;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Peer;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.simulator.node.SimReplica;
+import dev.quorate.simulator.observation.Observation;
 import dev.quorate.simulator.observation.Places;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,6 +103,15 @@ final class Facts {
             case MIN_PAST -> false;
             default -> type.proof() != MessageType.Proof.CHANNEL;
         };
+    }
+
+    /** A restored cluster begins with the agreed time of its first state, which no batch of this run has proposed. */
+    void began(Observation.Began began) {
+        SequenceNumber begin = began.config().epoch().begin();
+        StateImage first = began.memory().states().get(begin);
+        if (first != null && times.size() == 1) {
+            times.put(begin, Bookkeeping.headOf(first).timeMillis());
+        }
     }
 
     /** The agreed time at a position whose batch proposes this one. Some correct replica has executed the position before it. */

@@ -58,6 +58,7 @@ public final class LocalInvariantsChecker implements Checker {
             facts.shareKey(shared.replica());
         } else if (observation instanceof Observation.Began began) {
             facts.addCorrect(began.replica());
+            facts.began(began);
             replicas.computeIfAbsent(began.replica(), this::monitorOf).began(began);
         }
         return found;

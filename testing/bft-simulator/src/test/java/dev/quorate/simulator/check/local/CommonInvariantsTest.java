@@ -24,6 +24,7 @@ import static dev.quorate.simulator.observation.Invariant.FRESH_READS;
 import static dev.quorate.simulator.observation.Invariant.LEAVES_WITH_SUPPORT;
 import static dev.quorate.simulator.observation.Invariant.NO_FORGERY;
 import static dev.quorate.simulator.observation.Invariant.PROVEN_STATE;
+import static dev.quorate.simulator.observation.Invariant.REQUESTS_EXPIRE;
 import static dev.quorate.simulator.observation.Invariant.RESTARTS;
 import static dev.quorate.simulator.observation.Invariant.SILENT_UNTIL_REJOINED;
 import static dev.quorate.simulator.observation.Invariant.SILENT_WHILE_DIVERGED;
@@ -38,6 +39,8 @@ import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.View;
+import dev.quorate.core.client.ClientEffect;
+import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.message.Answer;
 import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.BatchBody;
@@ -48,6 +51,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.core.message.ReplicaMessage;
 import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
 import dev.quorate.core.message.Results;
@@ -60,6 +64,7 @@ import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
+import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.observation.Observation;
 import java.time.Instant;
 import java.util.List;
@@ -252,6 +257,25 @@ final class CommonInvariantsTest {
         executesWithTime(1, replica.batch(3, 20), 20);
         executesWithTime(2, replica.batch(4, 10), 20);
         replica.breaks(AGREED_VALUES, "instead of 20", () -> executesWithTime(3, replica.batch(5, 15), 15));
+    }
+
+    @Test
+    void aRestoredClustersRequestsLiveFromTheTimeOfItsState() {
+        long lifetime = Request.lifetimeMillis(replica.config().limits());
+        long restored = SimReplica.WALL_CLOCK_AT_START + 2 * lifetime;
+        long last = restored + lifetime;
+        replica.startsAtTime(restored);
+        List<ClientEffect> sent =
+                List.of(new ClientEffect.SendToAll(replica.forge(3)), new ClientEffect.SendToAll(replica.forge(4)));
+        replica.shows(new Observation.ClientHandled(
+                0, Script.CLIENT, 1, replica.config(), new ClientEvent.InvokeAll(List.of()), sent));
+
+        executesWithTime(1, replica.batch(3, last), last);
+
+        replica.breaks(
+                REQUESTS_EXPIRE,
+                " 1 ms after its lifetime",
+                () -> executesWithTime(2, replica.batch(4, last + 1), last + 1));
     }
 
     // --- checkpoints

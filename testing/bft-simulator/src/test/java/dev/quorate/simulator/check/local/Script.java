@@ -20,6 +20,9 @@ import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.Notice;
 import dev.quorate.core.smr.ProtocolStatus;
 import dev.quorate.core.smr.ViewPatience;
+import dev.quorate.core.smr.state.Bookkeeping;
+import dev.quorate.core.smr.state.SessionTable;
+import dev.quorate.core.smr.state.StateImage;
 import dev.quorate.core.wire.Batches;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
@@ -35,6 +38,7 @@ import dev.quorate.usig.Usig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -144,6 +148,15 @@ final class Script {
 
     Script starts() {
         return begins(0, config.epoch().begin().value(), new Event.Recovered(new TreeMap<>(), List.of(), false, true));
+    }
+
+    /** Starts as the replica of a restored cluster does, with a state that has this agreed time. */
+    Script startsAtTime(long millis) {
+        Bookkeeping.Head head = new Bookkeeping.Head(millis, Optional.empty(), new TreeMap<>(), Bytes.EMPTY);
+        StateImage state = new StateImage.Builder(
+                        Bookkeeping.of(head, new SessionTable(config.limits())), Optional.empty())
+                .build();
+        return begins(0, 0, new Event.Recovered(new TreeMap<>(Map.of(at(0), state)), List.of(), false, true));
     }
 
     Script restarts(long view, long stable, Verified<?>... records) {
