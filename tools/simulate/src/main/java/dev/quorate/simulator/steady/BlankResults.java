@@ -65,6 +65,7 @@ record BlankResults(int bytes) implements ReplicatedService {
             for (int set = 0; call.bytes().length() == callBytes && set < timersPerCall; set++) {
                 byte[] key = new byte[Long.BYTES];
                 random.nextBytes(key);
+                key[0] = (byte) set; // So they fire in this order.
                 timers.set(call, state, Bytes.wrap(key), call.time());
             }
             return new byte[0];

@@ -77,6 +77,13 @@ final class SlowWorkCases {
                     throw new OperationRefusedException("on purpose");
                 }),
                 scripted(
+                        "service-timer-waves",
+                        new Trial.AtSites(
+                                busy(0, 1),
+                                () -> new BlankResults.WithTimers(CALL_BYTES + 2, 21 + 16),
+                                SlowWorkCases::withWavesOfTimers),
+                        Figure.FAILED.atMost(1)),
+                scripted(
                         "service-read-flood",
                         busy(12, 16),
                         SlowWorkCases::floodWithReads,
@@ -232,6 +239,19 @@ final class SlowWorkCases {
         }
         run.testbed().faultyClient().sendAtOnce(30, CALL_BYTES + 2);
         besideNeighbour(run, 10, 30);
+    }
+
+    /** Again and again, 21 free timers earn a full turn for 16 of a second each. Nothing can foresee the first such turn. */
+    private static void withWavesOfTimers(SiteRun run) {
+        Testbed testbed = run.testbed();
+        testbed.world()
+                .workTimes()
+                .setCalls(call -> call.isTimer() && call.bytes().at(0) >= 21 ? 1_000 * MILLI : 0);
+        for (int wave = 0; wave < 4; wave++) {
+            int calls = wave + 1;
+            testbed.after(wave * 20_000 * MILLI, () -> testbed.faultyClient().sendAtOnce(calls, CALL_BYTES + 2));
+        }
+        besideNeighbour(run, 0, 80);
     }
 
     private static void failOver(SiteRun run) {

@@ -208,7 +208,7 @@ public final class Pacing {
     public void onExecuted(Event.Executed batch) {
         ahead.onExecuted(batch);
         ahead.release(peers.executed());
-        timerTurns.onExecuted(batch);
+        timerTurns.onExecuted(batch, readings.wallClockMillis());
         peers.reportIfBehind();
     }
 

@@ -21,20 +21,23 @@ class TimerTurnsTest {
 
     private final TimerTurns turns = new TimerTurns(Limits.defaults());
     private SequenceNumber executed = SequenceNumber.ZERO;
+    private long nowMillis;
 
     private void execute(int timers, long millisEach) {
         executed = executed.next();
         long nanos = millisEach * 1_000_000;
-        turns.onExecuted(new Event.Executed(
-                executed,
-                List.of(),
-                ChangedKeys.NONE,
-                false,
-                Collections.nCopies(timers, Result.ok(Bytes.EMPTY)),
-                Event.NO_DEADLINE,
-                new Event.Spent(Map.of(CLIENT, timers * nanos), Map.of(CLIENT, nanos), timers * nanos),
-                Writes.NONE,
-                List.of()));
+        turns.onExecuted(
+                new Event.Executed(
+                        executed,
+                        List.of(),
+                        ChangedKeys.NONE,
+                        false,
+                        Collections.nCopies(timers, Result.ok(Bytes.EMPTY)),
+                        Event.NO_DEADLINE,
+                        new Event.Spent(Map.of(CLIENT, timers * nanos), Map.of(CLIENT, nanos), timers * nanos),
+                        Writes.NONE,
+                        List.of()),
+                nowMillis);
     }
 
     private int next() {
@@ -50,8 +53,24 @@ class TimerTurnsTest {
 
     @Test
     void aTurnGrowsWhileTimersAreCheapAndShrinksToWhatFitsIntoARetry() {
-        assertThat(List.of(fire(0), fire(0), fire(0), fire(100), fire(1_000), fire(0), fire(0)))
-                .containsExactly(1, 4, 16, 16, 5, 1, 4);
+        assertThat(List.of(fire(0), fire(0), fire(0), fire(60), fire(100), fire(0), fire(0)))
+                .containsExactly(1, 4, 16, 16, 8, 5, 16);
+    }
+
+    @Test
+    void afterATurnThatTookFarTooLongCheapTimersEarnNothingForTenTimesAsLong() {
+        assertThat(List.of(fire(0), fire(0), fire(1_000))).containsExactly(1, 4, 16);
+
+        nowMillis = 159_999;
+        assertThat(List.of(fire(0), fire(0), fire(0))).containsOnly(1);
+
+        nowMillis++;
+        assertThat(List.of(fire(0), fire(0))).containsExactly(1, 4);
+    }
+
+    @Test
+    void oneLongTimerRestrainsNothing() {
+        assertThat(List.of(fire(5_000), fire(0), fire(0))).containsExactly(1, 1, 4);
     }
 
     @Test
