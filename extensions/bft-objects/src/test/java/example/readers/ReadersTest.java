@@ -150,8 +150,38 @@ class ReadersTest {
         replica.write(shelf -> shelf.put(2, 2));
         replica.ask(new Effect.Read(
                 new RequestId(new ClientId(0), 1, Read.FIRST_LOCAL), SteppedService.encode(shelf -> shelf.get(1))));
+        replica.now = SECOND; // It has no rendezvous either.
         replica.write(shelf -> shelf.put(3, 3));
         assertThat(replica.finishRead().stamp().value()).isEqualTo(2);
+    }
+
+    @Test
+    void replicasThatBeginALongReadAtDifferentPositionsAnswerItAtTheSameOne() {
+        SteppedService later = new SteppedService(ObjectService.of(Shelf.class, Shelf.Stock::new));
+        for (int key = 1; key <= 8; key++) {
+            int written = key;
+            for (SteppedService each : List.of(replica, later)) {
+                each.now = key * SECOND / 20;
+                each.write(shelf -> shelf.put(written, 0));
+            }
+            if (key <= 2) {
+                SteppedService asked = key == 1 ? replica : later;
+                asked.ask(asked.question(0, Shelf::size));
+            }
+        }
+        ReadDone done = replica.finishRead();
+        assertThat(done.stamp().value()).as("the first batch at 250 ms").isEqualTo(5);
+        assertThat(later.finishRead()).isEqualTo(done);
+    }
+
+    @Test
+    void aReadThatComesToTheMapLongAfterItsRendezvousGoesOn() {
+        replica.write(shelf -> shelf.put(1, 0));
+        replica.ask(replica.question(0, Shelf::size));
+        replica.now = SECOND;
+        replica.write(shelf -> shelf.put(2, 0));
+        replica.now += SECOND;
+        assertThat(replica.finishRead().stamp().value()).isEqualTo(1);
     }
 
     @Test

@@ -74,7 +74,7 @@ final class SteppedService implements Host {
 
     void write(Consumer<Shelf> call) {
         position = position.next();
-        AgreedValues agreed = new AgreedValues(Instant.EPOCH, Bytes.EMPTY, Bytes.EMPTY);
+        AgreedValues agreed = new AgreedValues(Instant.EPOCH.plusNanos(now), Bytes.EMPTY, Bytes.EMPTY);
         Operation operation = Operation.of(new ClientId(0), position, encode(call), CallRules.newest());
         steps.carryOut(new Effect.Execute(position, List.of(operation.inBatch(agreed, 0))), _ -> {});
     }

@@ -3,11 +3,13 @@ package dev.quorate.core.driver;
 import dev.quorate.core.ClientId;
 import dev.quorate.core.Limit;
 import dev.quorate.core.NamedCall;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.service.ServiceRunner;
 import dev.quorate.core.service.ServiceRunner.Committed;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.policy.admission.FairQueue;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -21,10 +23,51 @@ import java.util.function.Consumer;
  * service's earlier tasks, and then for a free reader. Clients take turns by the time that their reads have taken, and each leaves
  * one reader to the others. Thread-safe.
  *
- * <p>Bounds: the reads that the protocol has admitted; one state for each reader, and one for all reads that wait.
+ * <p>Replicas begin a read at different positions, so their answers differ if its data keeps changing. Ordered, a long read would then
+ * hold up all writes. So a fast read that is still running at the next <i>rendezvous</i> begins again there, once. That is the first
+ * batch in each period of agreed time. Only the stamps decide whether answers count.
+ *
+ * <p>Bounds: the reads that the protocol has admitted; two states for each reader, and one for all reads that wait.
  */
 final class Readers {
-    private record Running(int reader, WaitingRead waiting, Committed state, long began) {}
+    private record Rendezvous(Committed state, long atNanos) {}
+
+    private final class Running {
+        private final int reader;
+        private final WaitingRead waiting;
+        private final Committed state;
+        private final long began = host.nanoTime();
+
+        /** Null until a fast read has met one. */
+        private volatile Rendezvous rendezvous;
+
+        private Running(int reader, WaitingRead waiting, Committed state) {
+            this.reader = reader;
+            this.waiting = waiting;
+            this.state = state;
+        }
+
+        private boolean uses(Committed some) {
+            return state.equals(some)
+                    || (rendezvous != null && rendezvous.state().equals(some));
+        }
+
+        /** Asked whenever the read uses the map. One that has not done so for a whole period would lose too much. */
+        private boolean beginsAgain() {
+            Rendezvous met = rendezvous;
+            return met != null && host.nanoTime() - met.atNanos() < period().toNanos();
+        }
+
+        /** A fast read is as patient as a local one, so that it is not ordered. */
+        private Event answer() {
+            if (began - waiting.sinceNanos > timeoutNanos()) {
+                return Event.ReadDone.postponed(waiting.read.read());
+            }
+            return state.read(reader, waiting.read, this::beginsAgain)
+                    .or(() -> rendezvous.state().read(reader, waiting.read, () -> false))
+                    .orElseThrow();
+        }
+    }
 
     private final ServiceRunner service;
     private final Host host;
@@ -42,6 +85,9 @@ final class Readers {
     private Committed latest;
 
     private long lastEndedTask;
+
+    /** The number of the period in which the service's last call lay. */
+    private long lastPeriod;
 
     Readers(ServiceRunner service, Host host) {
         this.service = service;
@@ -64,9 +110,27 @@ final class Readers {
     void onTaskEnded(long number) {
         synchronized (this) {
             lastEndedTask = number;
+            meetIfDue();
             admit();
         }
         startAll();
+    }
+
+    private void meetIfDue() {
+        long present = service.agreedMillis() / period().toMillis();
+        if (present != lastPeriod && !running.isEmpty()) {
+            Rendezvous rendezvous = new Rendezvous(service.committed(), host.nanoTime());
+            running.values().stream()
+                    .filter(read -> read.rendezvous == null && !Read.isLocal(read.waiting.read.read()))
+                    .forEach(read -> read.rendezvous = rendezvous);
+            closeIfUnused(rendezvous.state());
+        }
+        lastPeriod = present;
+    }
+
+    /** So short that little work is lost, and so long that replicas seldom begin a read on different sides of a rendezvous. */
+    private Duration period() {
+        return Duration.ofMillis(Math.ceilDiv(service.limits().get(Limit.CLIENT_RETRY), 2));
     }
 
     private void admit() {
@@ -84,9 +148,7 @@ final class Readers {
     }
 
     private void closeIfUnused(Committed state) {
-        if (state != null
-                && !state.equals(latest)
-                && running.values().stream().noneMatch(read -> read.state().equals(state))) {
+        if (state != null && !state.equals(latest) && running.values().stream().noneMatch(read -> read.uses(state))) {
             state.close();
         }
     }
@@ -115,7 +177,7 @@ final class Readers {
         while (running.containsKey(reader)) {
             reader++;
         }
-        running.put(reader, new Running(reader, first, latest, host.nanoTime()));
+        running.put(reader, new Running(reader, first, latest));
         if (ready.isEmpty()) {
             replaceLatest(null);
         }
@@ -124,27 +186,26 @@ final class Readers {
 
     private long readersOf(ClientId client) {
         return running.values().stream()
-                .filter(read -> read.waiting().client().equals(client))
+                .filter(read -> read.waiting.client().equals(client))
                 .count();
     }
 
-    /** A fast read is as patient as a local one: ordered, a long read would hold up all writes. */
     private Runnable perform(Running read) {
-        WaitingRead waiting = read.waiting();
-        Event answer = read.began() - waiting.sinceNanos > timeoutNanos()
-                ? Event.ReadDone.postponed(waiting.read.read())
-                : read.state().read(read.reader(), waiting.read);
+        Event answer = read.answer();
         return () -> {
-            waiting.done.accept(answer);
+            read.waiting.done.accept(answer);
             onEnded(read);
             startAll();
         };
     }
 
     private synchronized void onEnded(Running read) {
-        running.remove(read.reader());
-        closeIfUnused(read.state());
-        ready.charge(read.waiting().client(), host.nanoTime() - read.began(), 0);
+        running.remove(read.reader);
+        closeIfUnused(read.state);
+        if (read.rendezvous != null) {
+            closeIfUnused(read.rendezvous.state());
+        }
+        ready.charge(read.waiting.client(), host.nanoTime() - read.began, 0);
     }
 
     private long timeoutNanos() {
@@ -152,16 +213,16 @@ final class Readers {
     }
 
     private synchronized Optional<Running> oldest() {
-        return running.values().stream().min(Comparator.comparingLong(Running::began));
+        return running.values().stream().min(Comparator.comparingLong(read -> read.began));
     }
 
     /** For how long a read has gone on although its client no longer waits. */
     long overdueNanos() {
-        return oldest().map(read -> Math.max(0, host.nanoTime() - read.began() - timeoutNanos()))
+        return oldest().map(read -> Math.max(0, host.nanoTime() - read.began - timeoutNanos()))
                 .orElse(0L);
     }
 
     Optional<NamedCall> oldestRead() {
-        return oldest().map(read -> read.state().name(read.waiting().read));
+        return oldest().map(read -> read.state.name(read.waiting.read));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.core.map;
 
 import dev.quorate.core.SequenceNumber;
+import java.util.function.BooleanSupplier;
 
 /** The map after a batch, for reads on other threads. Its nodes stay until it is closed, or another state is installed. Thread-safe. */
 public final class MapVersion implements AutoCloseable {
@@ -20,8 +21,13 @@ public final class MapVersion implements AutoCloseable {
         tree = present.on(id -> store.load(id, held));
     }
 
-    ReadStamp newStamp() {
-        return new ReadStamp(writes, position);
+    /**
+     * On the reader's thread.
+     *
+     * @param stops asked whenever the read uses the map
+     */
+    public MapRead beginRead(BooleanSupplier stops) {
+        return new MapRead(tree, writes, position, stops);
     }
 
     /** Whether nodes may be missing, so that what a read has returned or thrown means nothing. */

@@ -14,7 +14,7 @@ public interface ServiceCopies {
          *
          * @param reader selects the copy, and must differ between reads that run at once
          */
-        ReadResult read(int reader, MapVersion map, Operation operation) throws Exception;
+        ReadResult read(int reader, MapRead map, Operation operation) throws Exception;
     }
 
     /** What copies would share, although it may not be thread-safe. Reads stay on the service's thread unless this is empty. */

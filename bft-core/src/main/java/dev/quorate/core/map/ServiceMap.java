@@ -115,7 +115,7 @@ public final class ServiceMap {
     private RecentWrites recent;
 
     /** Null unless this map is a reader's, and {@linkplain #readIn has a version}. */
-    private ReadStamp stamp;
+    private MapRead stamp;
 
     private List<Change> lastWrites = List.of();
 
@@ -295,10 +295,10 @@ public final class ServiceMap {
     }
 
     /** For the map of a reader's copy of the service: shows another map's version during a read. */
-    public ReadResult readIn(MapVersion version, Callable<ReadResult> read) throws Exception {
+    public ReadResult readIn(MapRead version, Callable<ReadResult> read) throws Exception {
         Tree own = tree;
         tree = version.tree;
-        stamp = version.newStamp();
+        stamp = version;
         try {
             return read.call();
         } finally {
@@ -309,7 +309,7 @@ public final class ServiceMap {
 
     /** Since when the entries that the running read has looked at are unchanged. Known only {@linkplain #readIn to readers}. */
     public Optional<SequenceNumber> finishStamp() {
-        return Optional.ofNullable(stamp).map(ReadStamp::finish);
+        return Optional.ofNullable(stamp).map(MapRead::finish);
     }
 
     /** An exceeded budget ends the call, whatever the service has made of the exception. Other errors differ between machines. */

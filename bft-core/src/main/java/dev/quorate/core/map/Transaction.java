@@ -55,7 +55,7 @@ final class Transaction implements StateMap {
     private Predicate<Bytes> isTallied = key -> false;
 
     /** Null unless a reader reads. */
-    private ReadStamp stamp;
+    private MapRead stamp;
 
     /** Null unless reads are stamped. */
     private RecentWrites recent;
@@ -88,7 +88,7 @@ final class Transaction implements StateMap {
     }
 
     /** From now on, notes the keys that are read, for those of the two that are not null. */
-    Transaction noting(WatchPermissions.Inputs ofRule, ReadStamp ofReader) {
+    Transaction noting(WatchPermissions.Inputs ofRule, MapRead ofReader) {
         inputs = ofRule;
         stamp = ofReader;
         return this;
@@ -137,6 +137,8 @@ final class Transaction implements StateMap {
         if (hasEnded) {
             throw new IllegalStateException("the map of an operation is used after that operation: keep neither the"
                     + " StateMap nor its iterators in a field");
+        } else if (stamp != null) {
+            stamp.requireWanted();
         }
         budget.requireKept();
     }

@@ -35,7 +35,7 @@ class ArchitectureTest {
                     // For LocalClient, to check restores and watch rules, and to let a test see a failed assertion.
                     .or(nameMatching("dev.quorate.core.map.(ServiceMap.*|UncontainedError|FailedAssertionException)"))
                     // Readers have their own copies of the objects.
-                    .or(nameMatching("dev.quorate.core.map.(ServiceCopies.*|MapVersion)"))
+                    .or(nameMatching("dev.quorate.core.map.(ServiceCopies.*|MapRead)"))
                     // LocalClient tells the map its level and wrappers, as a replica does. ObjectService lays out the
                     // whole map itself.
                     .or(nameMatching("dev.quorate.core.(map.ServiceScope.*|service.WrapperChain|map.ReservedKeys)"))

@@ -7,22 +7,41 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /**
- * Follows one read through a version of the map, and finds the position since which nothing that it has looked at has changed. That
- * includes absent keys, but not the part of a range at which it has not arrived. For one thread.
+ * One read of a {@link MapVersion}. It finds the position since which nothing that the read has looked at has changed. That includes
+ * absent keys, but not the part of a range at which it has not arrived. For one thread.
  */
-final class ReadStamp {
+public final class MapRead {
+    final Tree tree;
     private final RecentWrites writes;
     private final SequenceNumber position;
+    private final BooleanSupplier stops;
     private final List<Walk> walks = new ArrayList<>();
     private SequenceNumber latest;
+    private boolean hasStopped;
 
-    ReadStamp(RecentWrites writes, SequenceNumber position) {
+    MapRead(Tree tree, RecentWrites writes, SequenceNumber position, BooleanSupplier stops) {
         writes.sort();
+        this.tree = tree;
         this.writes = writes;
         this.position = position;
+        this.stops = stops;
         latest = writes.since();
+    }
+
+    /** Whether a use of the map has thrown because the read was to stop. The service may have caught that. */
+    public boolean hasStopped() {
+        return hasStopped;
+    }
+
+    void requireWanted() {
+        hasStopped = hasStopped || stops.getAsBoolean();
+        if (hasStopped) {
+            throw new CancellationException("this read begins again in a later state");
+        }
     }
 
     /** The stamp of all that has been read. */
@@ -78,9 +97,9 @@ final class ReadStamp {
 
         private void note() {
             if (reached == null || descends) {
-                ReadStamp.this.note(reached == null ? from : reached, to, false);
+                MapRead.this.note(reached == null ? from : reached, to, false);
             } else {
-                ReadStamp.this.note(from, Optional.of(reached), true);
+                MapRead.this.note(from, Optional.of(reached), true);
             }
         }
     }
