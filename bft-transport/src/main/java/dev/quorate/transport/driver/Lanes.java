@@ -19,8 +19,8 @@ final class Lanes {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
     private static final long LONGEST_FAREWELL_SECONDS = 10;
 
-    /** One client may use all but one, and so every core of a usual machine. */
-    static final int READERS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8) + 1;
+    /** One client may use all but one: every core of a usual machine, and enough that a gateway's reports leave room for its other reads. */
+    static final int READERS = Math.clamp(Runtime.getRuntime().availableProcessors(), 4, 8) + 1;
 
     private final StoreUse storeUse = new StoreUse();
     private final BiConsumer<Job, Throwable> failed;

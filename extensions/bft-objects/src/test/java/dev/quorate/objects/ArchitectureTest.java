@@ -46,7 +46,9 @@ class ArchitectureTest {
                     .or(nameMatching("dev.quorate.core.(runtime.(Blocking|Fates|ClientView)|client.Failures)"))
                     .or(nameMatching("dev.quorate.crypto.(plugin.Plugins|threads.Schedulers)"))
                     // A load keeps its progress as durably as a replica its files.
-                    .or(nameMatching("dev.quorate.crypto.files.(DurableWrite|TextFiles)"))
+                    .or(nameMatching("dev.quorate.crypto.files.(DurableWrite|TextFiles|DirectoryLock)"))
+                    // It must know how large a key is, and for how long a retry is safe.
+                    .or(nameMatching("dev.quorate.core.(keyed.KeyedFormat|message.Request)"))
                     // An EntryProof has the same text form as the core's proofs.
                     .or(nameMatching("dev.quorate.core.proof.ProofText"))
                     // For LocalClient.open, which reuses the core's replay.

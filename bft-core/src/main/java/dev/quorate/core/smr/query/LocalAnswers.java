@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * The replica's rules for local reads (docs/internals/sessions.md, "Local reads"). Its state may be old, but must include the
- * client's writes, and must never be older than one that it has served, even before a crash. The driver checks who is allowed.
+ * client's writes, and must not be older than one that it has served before the read, even before a crash. The driver checks who is allowed.
  */
 public final class LocalAnswers {
     private final ReplicaId self;
