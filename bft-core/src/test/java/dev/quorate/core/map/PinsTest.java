@@ -316,7 +316,7 @@ class PinsTest {
                 checkpoint();
                 // Each version holds two checkpoints and two spills at most.
                 assertThat(engineBytes())
-                        .isLessThan((1 + 4 * read.size()) * 2 * map.view().bytes() + 4096);
+                        .isLessThan((1 + 4L * read.size()) * 2 * map.view().bytes() + 4096);
             }
             if (read.isEmpty() || (read.size() < 3 && random.nextInt(10) == 0)) {
                 MapVersion version = map.lend();
