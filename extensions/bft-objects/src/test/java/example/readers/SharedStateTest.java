@@ -122,7 +122,7 @@ class SharedStateTest {
     }
 
     private static final class Counting implements Greeter {
-        @SuppressWarnings("NonFinalStaticField") // The mistake.
+        @SuppressWarnings("UnusedVariable") // A metric.
         private static long calls;
 
         @Override
@@ -157,6 +157,7 @@ class SharedStateTest {
     }
 
     private static final class Tally implements IntConsumer {
+        @SuppressWarnings("UnusedVariable") // A metric.
         private long sum;
 
         @Override

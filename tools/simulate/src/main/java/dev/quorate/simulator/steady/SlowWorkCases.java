@@ -249,7 +249,7 @@ final class SlowWorkCases {
                 .setCalls(call -> call.isTimer() && call.bytes().at(0) >= 21 ? 1_000 * MILLI : 0);
         for (int wave = 0; wave < 4; wave++) {
             int calls = wave + 1;
-            testbed.after(wave * 20_000 * MILLI, () -> testbed.faultyClient().sendAtOnce(calls, CALL_BYTES + 2));
+            testbed.after(wave * 20_000L * MILLI, () -> testbed.faultyClient().sendAtOnce(calls, CALL_BYTES + 2));
         }
         besideNeighbour(run, 0, 80);
     }
