@@ -9,8 +9,15 @@ import dev.quorate.core.client.link.CallTimes;
 final class CallWindow {
     private static final int TARGETS_IN_A_TIMEOUT = 3;
 
+    /**
+     * Cutting a window this small costs more batching than it saves time, so that waits until a call has nearly timed out. Otherwise
+     * three times as many calls fail in the row {@code trial-on-overloaded-machines}.
+     */
+    private static final int FIRST_MINIMUM = 4;
+
     private final CallTimes times;
     private long size = Integer.MAX_VALUE;
+    private long minimum = FIRST_MINIMUM;
 
     CallWindow(CallTimes times) {
         this.times = times;
@@ -19,7 +26,10 @@ final class CallWindow {
     /** @param inFlight how many requests were in flight when this one was sent or executed, whichever is more, including itself */
     void onExecuted(Outstanding request, int inFlight) {
         long latency = times.queuedSince(request.firstSentAt);
-        size = 2 * latency <= target() ? size + 1 : Math.max(1, Math.min(size + 1, inFlight * target() / latency));
+        minimum = latency > times.timeout() - times.timeout() / 4 ? 1 : minimum;
+        size = 2 * latency <= target()
+                ? size + 1
+                : Math.max(minimum, Math.min(size + 1, inFlight * target() / latency));
     }
 
     long size() {

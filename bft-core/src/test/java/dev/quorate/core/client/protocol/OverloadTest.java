@@ -297,12 +297,12 @@ class OverloadTest {
     }
 
     @Test
-    void aWindowKeepsOneCallHoweverSlowTheLastWas() {
+    void aWindowKeepsFourCallsWhileNoneHasNearlyTimedOut() {
         invokeSmall(1);
         client.waits(4_900).whatever();
         answer(1).whatever();
         client.invokesAll(2, "b", "b", "b", "b", "b").whatever();
-        assertThat(inFlight()).containsExactly(2L);
+        assertThat(inFlight()).containsExactly(2L, 3L, 4L, 5L);
     }
 
     @Test
