@@ -46,6 +46,7 @@ public final class Call {
     private State state = State.ENDED;
     private Consumer<List<ClientEffect>> release = effects -> {};
     private boolean wasOrdered;
+    private boolean isAheadOfWrites;
     boolean hasTimer;
 
     Call(long number, ClientEvent.Invoke invoke, boolean isRead, long timesOutAt) {
@@ -77,9 +78,14 @@ public final class Call {
         return invoke.onlyReads();
     }
 
-    /** Whether its request has to expire. */
+    /** It may be a fast read, so no earlier write has to run before it. */
+    public void onAheadOfWrites() {
+        isAheadOfWrites = true;
+    }
+
+    /** Whether its request has to expire. A read changes nothing, so it has to only if it must not overtake a write that has expired. */
     public boolean needsDeadline() {
-        return this != NONE && kind().isCall();
+        return this != NONE && kind().isCall() && !isAheadOfWrites;
     }
 
     /** When it times out, in nanoseconds. */

@@ -148,7 +148,7 @@ class SessionDeadlineTest {
     }
 
     @Test
-    void aFastReadThatHasToBeOrderedGetsADeadlineLikeAnyCall() {
+    void aFastReadThatHasToBeOrderedNeedsNoTime() {
         client = ClientSteps.withFastReads().invokes(1, "a").whatever();
         client.replies(0, 1, "A")
                 .replies(1, 1, "A")
@@ -157,7 +157,8 @@ class SessionDeadlineTest {
                 .waits(HOUR);
 
         client.loses(2).loses(3).reads(2, "get");
-        assertThat(sent()).containsExactly("2 TIME");
+        assertThat(sent()).containsExactly("2 get");
+        assertThat(invoke(3, "put")).containsExactly("3 TIME");
     }
 
     @Test

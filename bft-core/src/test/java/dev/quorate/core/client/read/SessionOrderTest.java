@@ -70,7 +70,10 @@ class SessionOrderTest {
         client.reads(1, "get").whatever().invokes(2, "put").whatever();
         disagreeOn(1);
 
-        assertThat(sent()).containsExactly("1 get", "2 put");
+        assertThat(sent()).containsExactly("1 get");
+
+        client.quorumReplies(1, "v"); // A session's first deadline waits for its outstanding requests.
+        assertThat(sent()).containsExactly("2 put");
     }
 
     @Test
@@ -83,7 +86,10 @@ class SessionOrderTest {
                 .whatever();
         client.epochBegins();
 
-        assertThat(sent()).containsExactly("1 a", "2 b", "3 put");
+        assertThat(sent()).containsExactly("1 a", "2 b");
+
+        client.quorumReplies(1, "v").whatever().quorumReplies(2, "v");
+        assertThat(sent()).containsExactly("3 put");
     }
 
     @Test

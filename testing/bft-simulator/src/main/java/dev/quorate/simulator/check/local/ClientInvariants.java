@@ -48,6 +48,9 @@ final class ClientInvariants {
     /** The reconfigurations, which a client submits at every level. Looked up only. */
     private final Set<Call> changes = new HashSet<>();
 
+    /** The operations of fast reads, which need not expire. Looked up only. */
+    private final Set<Bytes> fastReads = new HashSet<>();
+
     ClientInvariants(Facts facts, BiConsumer<Invariant, String> breaches) {
         this.facts = facts;
         this.breaches = breaches;
@@ -58,6 +61,9 @@ final class ClientInvariants {
         Optional<Outcome> answered = Optional.empty();
         if (step.event() instanceof ClientEvent.EpochBegan) {
             replies.remove(session);
+        } else if (step.event() instanceof ClientEvent.Read read
+                && step.config().fastReads()) {
+            fastReads.add(read.operation());
         } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
             Reply reply = received.reply().message();
             answered = Optional.of(new Outcome(
@@ -111,7 +117,9 @@ final class ClientInvariants {
     }
 
     private void sends(ClusterConfig config, Message message) {
-        if (message instanceof Request request && !request.id().isQuestion()) {
+        if (message instanceof Request request
+                && !request.id().isQuestion()
+                && !fastReads.contains(request.operation())) {
             facts.sent(request.id(), Request.lifetimeMillis(config.limits()));
         }
     }
