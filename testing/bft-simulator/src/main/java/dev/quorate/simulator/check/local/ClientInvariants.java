@@ -61,9 +61,10 @@ final class ClientInvariants {
         Optional<Outcome> answered = Optional.empty();
         if (step.event() instanceof ClientEvent.EpochBegan) {
             replies.remove(session);
-        } else if (step.event() instanceof ClientEvent.Read read
-                && step.config().fastReads()) {
-            fastReads.add(read.operation());
+        } else if (step.event() instanceof ClientEvent.Read read) {
+            noteIfFastRead(read, step.config());
+        } else if (step.event() instanceof ClientEvent.InvokeAll(var several)) {
+            several.forEach(call -> noteIfFastRead(call, step.config()));
         } else if (step.event() instanceof ClientEvent.ReplyReceived received) {
             Reply reply = received.reply().message();
             answered = Optional.of(new Outcome(
@@ -114,6 +115,12 @@ final class ClientInvariants {
     /** The client's configuration alone justifies this result. */
     private boolean isRefusedUntilRaised(Observation.ClientHandled step, Call call, Result result) {
         return !changes.contains(call) && result.advisesRaise(step.config().versions());
+    }
+
+    private void noteIfFastRead(ClientEvent.Submission call, ClusterConfig config) {
+        if (call instanceof ClientEvent.Read read && config.fastReads()) {
+            fastReads.add(read.operation());
+        }
     }
 
     private void sends(ClusterConfig config, Message message) {
