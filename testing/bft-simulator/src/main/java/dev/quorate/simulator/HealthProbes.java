@@ -33,6 +33,9 @@ final class HealthProbes {
     private static final long PERIOD_NANOS = 250_000_000;
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
+    /** Enough for a full queue on the thinnest link. */
+    private static final long DRAIN_NANOS = 10 * TIMEOUT_NANOS;
+
     /** Most runs are shorter than the grace period. So many of them get an outage that outlasts it. */
     private static final double SHARE_WITH_OUTAGE = 0.2;
 
@@ -141,8 +144,7 @@ final class HealthProbes {
 
     /** While a client keeps calling, all correct replicas have to come to stay ready for more than a grace period. Then one service hangs. */
     Optional<Violation> runUnderLoad(Stepper stepper) {
-        cluster.stopLiars();
-        injector.mendLinks();
+        calmDown(stepper);
         world.network().setConditions(LOADED_LINKS);
         long deadline = world.now() + TIMEOUT_NANOS;
         long readySince = world.now();
@@ -159,6 +161,14 @@ final class HealthProbes {
         world.network().setConditions(healed);
         stepper.runUntil(world.now() + TIMEOUT_NANOS, () -> cluster.requestsLeft() == 0);
         return runWithHungService(stepper);
+    }
+
+    /** Ends the faults, and lets the links deliver what they have queued. A thin one can be minutes behind, and its sender is then unheard. */
+    private void calmDown(Stepper stepper) {
+        cluster.stopLiars();
+        injector.mendLinks();
+        long calmSince = world.now();
+        stepper.runUntil(calmSince + DRAIN_NANOS, () -> !world.network().hasQueuedSince(calmSince));
     }
 
     private void keepCalling() {
@@ -196,8 +206,7 @@ final class HealthProbes {
             }
             return random.chance(SHARE_WITH_WRONG_CLOCK) ? runWithWrongClock(stepper, random) : Optional.empty();
         }
-        cluster.stopLiars();
-        injector.mendLinks();
+        calmDown(stepper);
         return settle(stepper).or(() -> {
             List<SimReplica> correct = random.shuffled(cluster.correctReplicas());
             int count =
@@ -215,8 +224,7 @@ final class HealthProbes {
         if (spare == 0) {
             return Optional.empty();
         }
-        cluster.stopLiars();
-        injector.mendLinks();
+        calmDown(stepper);
         return settle(stepper).or(() -> {
             SimReplica hub = random.shuffled(cluster.correctReplicas()).get(0);
             List<Peer> peers = random.shuffled(new Places(config)
@@ -235,8 +243,7 @@ final class HealthProbes {
         if (config.f() == 0) {
             return Optional.empty();
         }
-        cluster.stopLiars();
-        injector.mendLinks();
+        calmDown(stepper);
         return settle(stepper).or(() -> {
             SimReplica wrong = random.pick(cluster.correctReplicas());
             world.note(Situation.ONE_CLOCK_WRONG, wrong.id(), "has a wrong clock from now on");

@@ -69,6 +69,10 @@ final class Connection {
                 : 0;
     }
 
+    boolean hasQueuedSince(long nanos) {
+        return !waiting.isEmpty() && waiting.element().queuedAt < nanos;
+    }
+
     void forgetWaits() {
         longestWaitNanos = 0;
         measuredSince = source.now();

@@ -125,6 +125,11 @@ public final class SimNetwork {
         return longest;
     }
 
+    /** Whether a frame from before this time still waits in its sender's queue. */
+    public boolean hasQueuedSince(long nanos) {
+        return links.stream().anyMatch(link -> link.connection().hasQueuedSince(nanos));
+    }
+
     /** Notes that a packet did not arrive. */
     public void lose(Packet packet, Peer to, String why) {
         journal.add(new SimEvent.Lost(scheduler.now(), packet.from(), to, packet.frame(), why));
