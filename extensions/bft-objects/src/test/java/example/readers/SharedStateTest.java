@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,7 @@ class SharedStateTest {
         Map<Integer, List<Integer>> groups = new ConcurrentHashMap<>();
         List<Integer> other = new ArrayList<>();
         char[] digit = new char[1];
+        Integer[] last = {0};
         return Stream.of(
                 list::add,
                 number -> sum[0] += number,
@@ -181,6 +183,7 @@ class SharedStateTest {
                 number -> groups.computeIfAbsent(number, _ -> new ArrayList<>()).add(number),
                 number -> List.of(list, other).forEach(each -> each.add(number)),
                 number -> new LinkedBlockingQueue<>(List.of(number)).drainTo(list),
+                number -> Arrays.asList(last).set(0, number),
                 number -> String.valueOf(number).getChars(0, 1, digit, 0));
     }
 

@@ -25,8 +25,8 @@ final class TrustedCalls {
     private static final Set<String> MAKING_TEXT =
             Set.of("toString", "valueOf", "append", "format", "formatted", "print", "stringPlus");
 
-    /** These fill an array, or return a buffer that may, though {@link SafeMembers} lists no change. */
-    private static final Set<String> WRITING_TO_ARRAYS = Set.of("wrap", "getChars");
+    /** These fill an array, or return a view that may, though {@link SafeMembers} lists no change. */
+    private static final Set<String> WRITING_TO_ARRAYS = Set.of("wrap", "asList", "getChars");
 
     /** The classes of Quorate that talk to a cluster. */
     private static final Set<String> CLIENTS =

@@ -9,13 +9,13 @@ import dev.quorate.core.service.ServiceRunner.Committed;
 import dev.quorate.core.smr.Effect;
 import dev.quorate.core.smr.Event;
 import dev.quorate.core.smr.policy.admission.FairQueue;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -52,10 +52,10 @@ final class Readers {
                     || (rendezvous != null && rendezvous.state().equals(some));
         }
 
-        /** Asked whenever the read uses the map. One that has not done so for a whole period would lose too much. */
-        private boolean beginsAgain() {
+        /** Asked whenever the read uses the map. More than a period after the rendezvous, it would lose too much work. */
+        private boolean shouldBeginAgain() {
             Rendezvous met = rendezvous;
-            return met != null && host.nanoTime() - met.atNanos() < period().toNanos();
+            return met != null && host.nanoTime() - met.atNanos() < TimeUnit.MILLISECONDS.toNanos(periodMillis());
         }
 
         /** A fast read is as patient as a local one, so that it is not ordered. */
@@ -63,7 +63,7 @@ final class Readers {
             if (began - waiting.sinceNanos > timeoutNanos()) {
                 return Event.ReadDone.postponed(waiting.read.read());
             }
-            return state.read(reader, waiting.read, this::beginsAgain)
+            return state.read(reader, waiting.read, this::shouldBeginAgain)
                     .or(() -> rendezvous.state().read(reader, waiting.read, () -> false))
                     .orElseThrow();
         }
@@ -117,7 +117,7 @@ final class Readers {
     }
 
     private void meetIfDue() {
-        long present = service.agreedMillis() / period().toMillis();
+        long present = service.agreedMillis() / periodMillis();
         if (present != lastPeriod && !running.isEmpty()) {
             Rendezvous rendezvous = new Rendezvous(service.committed(), host.nanoTime());
             running.values().stream()
@@ -128,9 +128,9 @@ final class Readers {
         lastPeriod = present;
     }
 
-    /** So short that little work is lost, and so long that replicas seldom begin a read on different sides of a rendezvous. */
-    private Duration period() {
-        return Duration.ofMillis(Math.ceilDiv(service.limits().get(Limit.CLIENT_RETRY), 2));
+    /** A shorter period would lose less work, but more reads would begin on different sides of a rendezvous. */
+    private long periodMillis() {
+        return Math.ceilDiv(service.limits().get(Limit.CLIENT_RETRY), 2);
     }
 
     private void admit() {

@@ -36,7 +36,7 @@ final class RecentWrites {
 
     void add(Bytes key, SequenceNumber at) {
         if (!isFull()) {
-            unsorted.add(new Write(key.compact(), at));
+            unsorted.add(new Write(key, at));
             bytes += key.length() + KEY_OVERHEAD_BYTES;
         }
     }

@@ -178,9 +178,10 @@ final class Transaction implements StateMap {
         tree = isTallied.test(key) ? next.tallyingSince(tree) : next;
     }
 
-    private void onWritten(Bytes key, Optional<Bytes> value) {
+    private void onWritten(Bytes given, Optional<Bytes> value) {
+        Bytes key = given.compact();
         if (!isMigration) {
-            changes.add(new Change(at, key.compact(), value.map(Bytes::compact)));
+            changes.add(new Change(at, key, value.map(Bytes::compact)));
         } else {
             firstBytes.set(WatchPermissions.firstByte(key));
         }

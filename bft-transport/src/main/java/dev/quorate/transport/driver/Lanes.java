@@ -19,7 +19,7 @@ final class Lanes {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
     private static final long LONGEST_FAREWELL_SECONDS = 10;
 
-    /** One client may use all but one: every core of a usual machine, and enough that a gateway's reports leave room for its other reads. */
+    /** One client may use all readers but one. That lets it use every core, and a gateway can run a few reports beside its short reads. */
     static final int READERS = Math.clamp(Runtime.getRuntime().availableProcessors(), 4, 8) + 1;
 
     private final StoreUse storeUse = new StoreUse();

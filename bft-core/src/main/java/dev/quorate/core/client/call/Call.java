@@ -46,7 +46,7 @@ public final class Call {
     private State state = State.ENDED;
     private Consumer<List<ClientEffect>> release = effects -> {};
     private boolean wasOrdered;
-    private boolean isAheadOfWrites;
+    private boolean followsNoWrite;
     boolean hasTimer;
 
     Call(long number, ClientEvent.Invoke invoke, boolean isRead, long timesOutAt) {
@@ -78,14 +78,14 @@ public final class Call {
         return invoke.onlyReads();
     }
 
-    /** It may be a fast read, so no earlier write has to run before it. */
-    public void onAheadOfWrites() {
-        isAheadOfWrites = true;
+    /** It is a read, and all earlier writes of its session have ended. */
+    public void onEarlierWritesEnded() {
+        followsNoWrite = true;
     }
 
-    /** Whether its request has to expire. A read changes nothing, so it has to only if it must not overtake a write that has expired. */
+    /** Whether its request needs a deadline. A read needs one only behind an unfinished write, so that it cannot run without that write. */
     public boolean needsDeadline() {
-        return this != NONE && kind().isCall() && !isAheadOfWrites;
+        return this != NONE && kind().isCall() && !followsNoWrite;
     }
 
     /** When it times out, in nanoseconds. */

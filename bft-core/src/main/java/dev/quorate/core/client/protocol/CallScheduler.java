@@ -98,7 +98,7 @@ final class CallScheduler implements ClientSession.Caller {
         } else if (!read.isIndependent()) {
             calls.holdWritesBehind(call);
         }
-        call.onAheadOfWrites();
+        call.onEarlierWritesEnded();
         if (latest == Verdict.WAIT_FOR_ANSWERS || !hasRoomForAnswer()) {
             submit(call, true, effects);
         } else if (reads.start(call, effects)) {
