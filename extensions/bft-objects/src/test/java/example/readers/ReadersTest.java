@@ -184,6 +184,17 @@ class ReadersTest {
         assertThat(replica.finishRead().stamp().value()).isEqualTo(1);
     }
 
+    /** The first write after a pause is a rendezvous. Beginning again there could double a read's time, beyond its client's timeout. */
+    @Test
+    void aReadThatHasRunForLongBeforeItsRendezvousGoesOn() {
+        replica.write(shelf -> shelf.put(1, 0));
+        replica.ask(replica.question(0, Shelf::size));
+        replica.now = 6 * SECOND;
+        replica.write(shelf -> shelf.put(2, 0));
+
+        assertThat(replica.finishRead().stamp().value()).isEqualTo(1);
+    }
+
     @Test
     void aClientLeavesOneReaderToTheOthers() {
         IntStream.range(0, 10).forEach(_ -> replica.ask(replica.question(0, Shelf::size)));

@@ -30,8 +30,6 @@ import java.util.function.Consumer;
  * <p>Bounds: the reads that the protocol has admitted; two states for each reader, and one for all reads that wait.
  */
 final class Readers {
-    private record Rendezvous(Committed state, long atNanos) {}
-
     private final class Running {
         private final int reader;
         private final WaitingRead waiting;
@@ -39,7 +37,7 @@ final class Readers {
         private final long began = host.nanoTime();
 
         /** Null until a fast read has met one. */
-        private volatile Rendezvous rendezvous;
+        private volatile Committed rendezvous;
 
         private Running(int reader, WaitingRead waiting, Committed state) {
             this.reader = reader;
@@ -48,14 +46,12 @@ final class Readers {
         }
 
         private boolean uses(Committed some) {
-            return state.equals(some)
-                    || (rendezvous != null && rendezvous.state().equals(some));
+            return state.equals(some) || some.equals(rendezvous);
         }
 
-        /** Asked whenever the read uses the map. More than a period after the rendezvous, it would lose too much work. */
+        /** Asked whenever the read uses the map. One that has run for two periods would lose too much. */
         private boolean shouldBeginAgain() {
-            Rendezvous met = rendezvous;
-            return met != null && host.nanoTime() - met.atNanos() < TimeUnit.MILLISECONDS.toNanos(periodMillis());
+            return rendezvous != null && host.nanoTime() - began < 2 * TimeUnit.MILLISECONDS.toNanos(periodMillis());
         }
 
         /** A fast read is as patient as a local one, so that it is not ordered. */
@@ -64,7 +60,7 @@ final class Readers {
                 return Event.ReadDone.postponed(waiting.read.read());
             }
             return state.read(reader, waiting.read, this::shouldBeginAgain)
-                    .or(() -> rendezvous.state().read(reader, waiting.read, () -> false))
+                    .or(() -> rendezvous.read(reader, waiting.read, () -> false))
                     .orElseThrow();
         }
     }
@@ -119,11 +115,11 @@ final class Readers {
     private void meetIfDue() {
         long present = service.agreedMillis() / periodMillis();
         if (present != lastPeriod && !running.isEmpty()) {
-            Rendezvous rendezvous = new Rendezvous(service.committed(), host.nanoTime());
+            Committed rendezvous = service.committed();
             running.values().stream()
                     .filter(read -> read.rendezvous == null && !Read.isLocal(read.waiting.read.read()))
                     .forEach(read -> read.rendezvous = rendezvous);
-            closeIfUnused(rendezvous.state());
+            closeIfUnused(rendezvous);
         }
         lastPeriod = present;
     }
@@ -202,9 +198,7 @@ final class Readers {
     private synchronized void onEnded(Running read) {
         running.remove(read.reader);
         closeIfUnused(read.state);
-        if (read.rendezvous != null) {
-            closeIfUnused(read.rendezvous.state());
-        }
+        closeIfUnused(read.rendezvous);
         ready.charge(read.waiting.client(), host.nanoTime() - read.began, 0);
     }
 
