@@ -195,6 +195,18 @@ class ReadersTest {
         assertThat(replica.finishRead().stamp().value()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatAReadDoesOnBeingStoppedHasNoEffect(boolean givesUp) {
+        replica.write(shelf -> shelf.put(1, 0));
+        Effect.Read read = replica.question(0, shelf -> shelf.carefulSize(givesUp));
+        replica.ask(read);
+        replica.now = SECOND / 4;
+        replica.write(shelf -> shelf.put(2, 0));
+
+        assertThat(replica.finishRead()).isEqualTo(replica.runner.read(read));
+    }
+
     @Test
     void aClientLeavesOneReaderToTheOthers() {
         IntStream.range(0, 10).forEach(_ -> replica.ask(replica.question(0, Shelf::size)));

@@ -47,6 +47,10 @@ public interface Shelf {
     @ReadOnly
     int stray(String tag);
 
+    /** Catches whatever the map throws. */
+    @ReadOnly
+    long carefulSize(boolean givesUp);
+
     final class Stock implements Shelf, Guarded {
         private final StoredMap<Integer, Integer> values = new StoredMap<>();
         private final StoredIndex<Integer, Integer, Integer> byValue = values.indexBy(value -> value);
@@ -110,6 +114,18 @@ public interface Shelf {
         @Override
         public long size() {
             return values.size();
+        }
+
+        @Override
+        public long carefulSize(boolean givesUp) {
+            try {
+                return values.size() + counter;
+            } catch (RuntimeException e) {
+                if (givesUp) {
+                    throw new InternalError(e);
+                }
+                return --counter;
+            }
         }
 
         @Override
