@@ -3,6 +3,7 @@ package dev.quorate.core.client.read;
 import static dev.quorate.core.client.ClientSteps.bytes;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.quorate.core.client.ClientEvent;
 import dev.quorate.core.client.ClientSteps;
@@ -90,6 +91,17 @@ class SessionOrderTest {
 
         client.quorumReplies(1, "v").whatever().quorumReplies(2, "v");
         assertThat(sent()).containsExactly("3 put");
+    }
+
+    @Test
+    void aLaterWriteDoesNotWaitForTheResultOfAReadThatHasFallenBack() {
+        client.invokes(1, "first").whatever().quorumReplies(1, "ok").whatever();
+        client.reads(2, "get").whatever().invokes(3, "put").whatever();
+        disagreeOn(1);
+
+        assertThat(ClientSteps.messagesIn(client.take(), Request.class))
+                .extracting(Request::operation, Request::deadline)
+                .containsExactly(tuple(bytes("get"), 0L), tuple(bytes("put"), ClientSteps.DEADLINE));
     }
 
     @Test
