@@ -48,7 +48,7 @@ final class ClientInvariants {
     /** The reconfigurations, which a client submits at every level. Looked up only. */
     private final Set<Call> changes = new HashSet<>();
 
-    /** The operations of fast reads, which need not expire. Looked up only. */
+    /** The operations of fast reads, which need no deadline. Looked up only. */
     private final Set<Bytes> fastReads = new HashSet<>();
 
     ClientInvariants(Facts facts, BiConsumer<Invariant, String> breaches) {
@@ -126,7 +126,7 @@ final class ClientInvariants {
     private void sends(ClusterConfig config, Message message) {
         if (message instanceof Request request
                 && !request.id().isQuestion()
-                && !fastReads.contains(request.operation())) {
+                && (request.deadline() != 0 || !fastReads.contains(request.operation()))) {
             facts.sent(request.id(), Request.lifetimeMillis(config.limits()));
         }
     }

@@ -35,6 +35,7 @@ import static dev.quorate.simulator.observation.Invariant.VIEWS_RISE;
 
 import dev.quorate.core.AgreedValues;
 import dev.quorate.core.CallRules;
+import dev.quorate.core.ClusterConfig;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.Protocol;
@@ -276,6 +277,22 @@ final class CommonInvariantsTest {
                 REQUESTS_EXPIRE,
                 " 1 ms after its lifetime",
                 () -> executesWithTime(2, replica.batch(4, last + 1), last + 1));
+    }
+
+    @Test
+    void onlyAFastReadWithoutADeadlineMayRunLate() {
+        long late = SimReplica.WALL_CLOCK_AT_START
+                + 2 * Request.lifetimeMillis(replica.config().limits());
+        ClusterConfig config = replica.config().toBuilder().fastReads(true).build();
+        for (Verified<Request> sent : List.of(replica.forge(3), replica.forge(4, late - 1))) {
+            ClientEvent read = new ClientEvent.Read(1, sent.message().operation());
+            replica.shows(new Observation.ClientHandled(
+                    0, Script.CLIENT, 1, config, read, List.of(new ClientEffect.SendToAll(sent))));
+        }
+
+        executesWithTime(1, replica.batch(3, late), late);
+
+        replica.breaks(REQUESTS_EXPIRE, "after its lifetime", () -> executesWithTime(2, replica.batch(4, late), late));
     }
 
     // --- checkpoints

@@ -115,9 +115,13 @@ final class Script {
 
     /** A request in the name of the correct client, which has not sent it. */
     Verified<Request> forge(long number) {
+        return forge(number, 0);
+    }
+
+    Verified<Request> forge(long number, long deadline) {
         Request request = new Request(new RequestId(CLIENT, 1, number), Bytes.wrap(new byte[] {(byte) number}));
         return Adversary.sealer(config, CLIENT.value(), members.clients().get(0), usigs.get(0))
-                .seal(request);
+                .seal(request.withDeadline(deadline));
     }
 
     /** A batch with a request that the client has sent. */
