@@ -12,8 +12,11 @@ import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.node.client.ClientPlan;
+import dev.quorate.simulator.observation.Observation;
 import dev.quorate.simulator.observation.Situation;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +91,21 @@ final class DriverRunsTest {
                         Situation.TIMER_IN_PULSE,
                         Situation.RECEIPT,
                         Situation.RECEIPT_FOLLOWS_KEYS);
+    }
+
+    @Test
+    @Tag("long")
+    void aBatchRunsWithATurnForTimersThatNoCorrectPrimaryChooses() {
+        Set<Integer> turns = new HashSet<>();
+        Seeds.of(only(PBFT, Feature.TIMERS_AND_RECEIPTS)
+                        .watchedBy(world -> world.observe(one -> {
+                            if (one instanceof Observation.Executed batch) {
+                                batch.timers().ifPresent(turn -> turns.add(turn.proposed()));
+                            }
+                        })))
+                .timely(SECOND)
+                .withLiar(0, ByzantineKind.REPROPOSES)
+                .first(_ -> turns.contains(Integer.MAX_VALUE));
     }
 
     @ParameterizedTest

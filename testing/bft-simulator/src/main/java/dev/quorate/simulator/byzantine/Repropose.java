@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /**
  * As a primary, puts requests into its batches that were executed before, twice, or never sent by their client, or gives
- * these a time that is far off. In PBFT instead of what it should propose; in MinBFT, where that has its counter already, at
- * the next position.
+ * these a time that is far off, and any turn for timers. In PBFT instead of what it should propose; in MinBFT, where that has its
+ * counter already, at the next position.
  */
 final class Repropose implements Behaviour {
     /** Of MinBFT's positions: what its own state machine proposes next breaks the order then, and ends its view. */
@@ -93,8 +93,14 @@ final class Repropose implements Behaviour {
             }
         }
         long time = Mutations.timeOf(proposed);
+        Randomness random = adversary.random();
         return Batches.of(
-                requests, liesAboutTime ? wrongTime(time, adversary.random()) : time, Bytes.EMPTY, Bytes.EMPTY);
+                requests, liesAboutTime ? wrongTime(time, random) : time, Bytes.EMPTY, Bytes.EMPTY, timerTurn(random));
+    }
+
+    /** Often 0, which alone is valid below level 9. A batch with a negative one cannot be read. */
+    private static int timerTurn(Randomness random) {
+        return random.pick(List.of(0, 0, 1, Integer.MAX_VALUE));
     }
 
     /** Far in the future, or so that it comes within the run; or long past. */

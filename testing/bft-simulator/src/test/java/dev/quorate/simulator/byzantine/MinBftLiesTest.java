@@ -138,6 +138,18 @@ final class MinBftLiesTest {
     }
 
     @Test
+    void anyTurnForTimersIsValid() {
+        loot.add(request(1));
+
+        assertThat(besides(new Repropose(false, false)))
+                .allMatch(this::isBelieved)
+                .map(said ->
+                        said.as(MinPrepare.class).flatMap(MinPrepare::batch).orElseThrow())
+                .map(batch -> batch.values().timerTurn())
+                .contains(0, 1, Integer.MAX_VALUE);
+    }
+
+    @Test
     void forgedRequestsAreProposedToo() {
         loot.add(request(1));
 
