@@ -26,6 +26,8 @@ public enum Job {
     WRITE_SNAPSHOT(Lane.SNAPSHOT),
     KEEP_SNAPSHOT(Lane.SNAPSHOT),
     CLOSE_SNAPSHOT(Lane.SERVICE),
+    /** Writes the map's changes between checkpoints, to free the heap. */
+    SPILL(Lane.SNAPSHOT),
     /** Imports, releases or scrubs nodes of the map. */
     CHANGE_MAP(Lane.SNAPSHOT),
     /** Reads nodes for a peer or a backup. */
@@ -84,7 +86,7 @@ public enum Job {
      */
     public boolean usesStore() {
         return switch (this) {
-            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG ->
+            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, SPILL, CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG ->
                 true;
             default -> false;
         };

@@ -1,5 +1,7 @@
 package dev.quorate.core.driver;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
@@ -42,6 +44,7 @@ public class ServiceSteps {
     private final TaskQueue calls = new TaskQueue();
     private final TaskQueue mapWrites = new TaskQueue();
     private final TaskQueue mapReads = new TaskQueue();
+    private final AtomicBoolean isSpillQueued = new AtomicBoolean();
     private final ReadShare reads;
 
     /** Empty if reads need the service's thread. */
@@ -63,6 +66,7 @@ public class ServiceSteps {
         this.readers = service.startReaders(host.log(Readers.class))
                 ? Optional.of(new Readers(service, host))
                 : Optional.empty();
+        service.maps().spillThrough(this::requestSpill);
     }
 
     /**
@@ -161,6 +165,17 @@ public class ServiceSteps {
 
     private static Consumer<Event> thenEnd(Consumer<Event> done, Runnable ended) {
         return done.andThen(answered -> ended.run());
+    }
+
+    /** One task is enough, since it writes whichever spill is pending when its turn comes. */
+    private void requestSpill() {
+        if (isSpillQueued.compareAndSet(false, true)) {
+            mapWrites.add(ended -> host.run(Job.SPILL, () -> {
+                isSpillQueued.set(false);
+                service.maps().finishSpill();
+                return ended;
+            }));
+        }
     }
 
     private void runOnMap(Job job, Effect.ForMap work, Consumer<Event> done, Runnable ended) {

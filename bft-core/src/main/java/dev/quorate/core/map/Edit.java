@@ -53,7 +53,7 @@ final class Edit {
         return addedBytes;
     }
 
-    /** The bytes of the new entry, and of the stored nodes that were copied. */
+    /** The bytes of the new entry, and of the nodes that were copied for the first time since the last spill or checkpoint. */
     long changedBytes() {
         return changedBytes;
     }
@@ -75,7 +75,7 @@ final class Edit {
     }
 
     private Node open(Link link) {
-        changedBytes += link.isStored() ? link.length() : 0;
+        changedBytes += link.isHandedOver() ? link.length() : 0;
         copiedBytes += link.isMadeBy(budget) ? 0 : link.length();
         return link.follow(source);
     }

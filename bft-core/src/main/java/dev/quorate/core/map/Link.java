@@ -21,7 +21,11 @@ final class Link {
     /** Set before {@link #unwritten} is cleared. */
     private volatile NodeId id;
 
+    /** Whether the node belongs to a spill or a checkpoint, written or not. Only for the service's thread. */
+    private boolean isHandedOver;
+
     Link(NodeId stored) {
+        isHandedOver = true;
         changedAt = null;
         author = null;
         id = stored;
@@ -48,8 +52,16 @@ final class Link {
         return call.equals(author);
     }
 
-    boolean isStored() {
-        return unwritten == null;
+    boolean isHandedOver() {
+        return isHandedOver;
+    }
+
+    void onHandedOver() {
+        Node node = unwritten;
+        if (node != null && !isHandedOver) {
+            node.forEachChanged(Link::onHandedOver);
+        }
+        isHandedOver = true;
     }
 
     /** Hashes the unwritten nodes from here down, and adds each with its link to {@code encoded}. Returns this node's id. */

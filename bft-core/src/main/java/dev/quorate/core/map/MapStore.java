@@ -31,18 +31,25 @@ public final class MapStore implements Closeable {
      * How much heap a map may use.
      *
      * @param cacheBytes for stored nodes
-     * @param unwrittenBytes for changes; beyond this, they are written before the next checkpoint
+     * @param unwrittenBytes for changes; beyond this, they are spilled. As much again may wait for a spill, and for a checkpoint
      */
     public record Memory(long cacheBytes, long unwrittenBytes) {
+        /** The rest of a replica needs most of this. So the map's share of a larger heap grows, up to twice its share of this one. */
+        private static final long SMALLEST_HEAP_BYTES = 512 << 20;
+
         /** A share of this process's heap. */
         public static Memory ofHeap() {
             return of(Runtime.getRuntime().maxMemory());
         }
 
         static Memory of(long heapBytes) {
-            return new Memory(heapBytes / 8, Math.min(heapBytes / 16, 32 << 20));
+            long cacheBytes = (heapBytes + Math.max(0, heapBytes - SMALLEST_HEAP_BYTES)) / 8;
+            return new Memory(cacheBytes, cacheBytes / 4);
         }
     }
+
+    /** A tree from which the service has gone on. Until it is written, its pin keeps the nodes that it has from earlier writes. */
+    private record Spill(SequenceNumber at, Tree tree, Pins.Pin pin) {}
 
     /** How many nodes a round of collection may delete, beyond twice the number written since the last round. */
     private static final int COLLECTED_NODES = 8192;
@@ -71,6 +78,11 @@ public final class MapStore implements Closeable {
 
     /** Holds the tree that the service has handed out for a checkpoint; null if there is none. */
     private volatile Pins.Pin frozen;
+
+    /** Null unless a spill has begun, and is not written yet. */
+    private volatile Spill pendingSpill;
+
+    private volatile Optional<Runnable> spillRequest = Optional.empty();
 
     /** The {@linkplain #weight weight} of the service's tree after its last operation. */
     private volatile long liveWeight;
@@ -177,6 +189,7 @@ public final class MapStore implements Closeable {
 
     /** Makes the map at a checkpoint durable, by writing the nodes that have changed. Returns empty for an empty map. */
     public synchronized Optional<MapRoot> writeCheckpoint(SequenceNumber at, Tree tree) throws StoreException {
+        finishSpill(); // This checkpoint may take the place of the one whose nodes the spill uses.
         base = write(tree, true, id -> roots.put(new Roots.Root(at, id), Roots.Status.WHOLE));
         baseAt = at;
         pins.onCheckpoint(Objects.requireNonNullElseGet(frozen, this::pin));
@@ -184,11 +197,47 @@ public final class MapStore implements Closeable {
         return base;
     }
 
-    /** Writes the changed nodes between checkpoints, to free the heap. The service goes on from this tree. */
-    synchronized void spill(SequenceNumber at, Tree tree) throws StoreException {
-        pins.onSpill(write(tree, false, id -> roots.putSpilled(new Roots.Root(at, id)))
-                .map(root -> new Roots.Root(at, root.node())));
+    /** From now on, each spill runs {@code request}, which has another thread call {@link #finishSpill}. */
+    public void spillThrough(Runnable request) {
+        spillRequest = Optional.of(request);
+    }
+
+    /**
+     * Has the changed nodes written between checkpoints, to free the heap. The service goes on from this tree, as soon as the spill
+     * before is written. If nobody has begun to write that one, the service's thread does it instead of waiting.
+     */
+    void spill(SequenceNumber at, Tree tree) throws StoreException {
+        awaitSpill();
+        Pins.Pin pin = pin();
+        pins.onSpillBegun();
         spilledWeight = weight(tree.size(), tree.bytes());
+        pendingSpill = new Spill(at, tree, pin);
+        if (spillRequest.isPresent()) {
+            spillRequest.get().run();
+        } else {
+            finishSpill();
+        }
+    }
+
+    /** Takes the lock only if there is a spill, because a checkpoint may hold it for long. */
+    void awaitSpill() throws StoreException {
+        if (pendingSpill != null) {
+            finishSpill();
+        }
+    }
+
+    /** Writes the spill that has begun, unless another thread has done that. */
+    public synchronized void finishSpill() throws StoreException {
+        Spill spill = pendingSpill;
+        if (spill == null) {
+            return;
+        }
+        try (Pins.Pin _ = spill.pin()) {
+            write(spill.tree(), false, id -> roots.putSpilled(new Roots.Root(spill.at(), id)))
+                    .ifPresent(root -> pins.onSpillWritten(new Roots.Root(spill.at(), root.node())));
+        } finally {
+            pendingSpill = null;
+        }
         if (running == null) {
             attempt(this::collect);
         }
@@ -231,6 +280,7 @@ public final class MapStore implements Closeable {
         baseAt = at;
         base = root;
         frozen = null;
+        pendingSpill = null;
         running = null;
         liveWeight = baseWeight();
         if (root.isEmpty()) {

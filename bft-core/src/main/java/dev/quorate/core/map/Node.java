@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -194,6 +195,14 @@ public final class Node {
 
     Link child(int entry) {
         return changed != null && changed[entry] != null ? changed[entry] : new Link(childId(entry));
+    }
+
+    void forEachChanged(Consumer<Link> action) {
+        for (int entry = 0; changed != null && entry < changed.length; entry++) {
+            if (changed[entry] != null) {
+                action.accept(changed[entry]);
+            }
+        }
     }
 
     /** Only for a node that was read. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -102,11 +101,14 @@ final class Pins {
                 .toList();
     }
 
-    /** The service goes on from this spill. */
-    synchronized void onSpill(Optional<Roots.Root> root) {
+    /** The service goes on from a new spill. The one before is written. */
+    synchronized void onSpillBegun() {
         last++;
         isLastInUse = true;
-        root.ifPresent(spilled -> spills.put(last, spilled));
+    }
+
+    synchronized void onSpillWritten(Roots.Root root) {
+        spills.put(last, root);
     }
 
     synchronized boolean isLastInUse() {

@@ -247,6 +247,7 @@ public final class ServiceMap {
             if (beginning.hasSeenSpill()) {
                 beginning.onRollback();
                 spill(before); // The last spill has to be the one on which the service builds.
+                store.awaitSpill(); // Only this transaction's pin still holds the nodes of that tree.
             }
             throw e;
         }
@@ -407,8 +408,13 @@ public final class ServiceMap {
     }
 
     private void spill(Tree next) throws StoreException {
+        store.spill(position, handOver(next));
+    }
+
+    private Tree handOver(Tree next) {
         handedOverBytes = next.changedBytes();
-        store.spill(position, next);
+        next.onHandedOver();
+        return next;
     }
 
     /** The position of the last batch that a replica has begun; 0 outside of a replica. */
@@ -590,11 +596,10 @@ public final class ServiceMap {
     public Tree freezeTree() {
         store.onFrozen();
         forgetWrites();
-        handedOverBytes = tree.changedBytes();
-        return tree;
+        return handOver(tree);
     }
 
-    /** Between operations: throws if the last one has met a fault, and writes the changes if they take too much heap. */
+    /** Between operations: throws if the last one has met a fault, and spills the changes if they take too much heap. */
     public void afterOperation(SequenceNumber at) throws StoreException {
         position = at;
         store.onExecuted(tree);

@@ -124,6 +124,13 @@ public final class Tree {
                 : this;
     }
 
+    /** Another thread will write this tree. Until then it keeps its nodes on the heap, so later copies of them count as changed bytes. */
+    void onHandedOver() {
+        if (root != null) {
+            root.onHandedOver();
+        }
+    }
+
     /** Hashes the unwritten nodes, and adds them to {@code encoded}, children first. Returns empty for an empty map. */
     Optional<MapRoot> seal(Map<Link, Bytes> encoded) {
         return Optional.ofNullable(root).map(link -> new MapRoot(link.seal(encoded), size, bytes));

@@ -38,6 +38,20 @@ public final class MapRunner {
         }
     }
 
+    /** See {@link MapStore#spillThrough}. */
+    public void spillThrough(Runnable request) {
+        map.ifPresent(own -> own.store().spillThrough(request));
+    }
+
+    /** Writes the spill that has begun. Throws if the replica cannot go on. */
+    public void finishSpill() throws IOException {
+        try {
+            store().finishSpill();
+        } catch (MapDamagedException e) {
+            // The store remembers that, so the next call or scrub reports it.
+        }
+    }
+
     private Event read(NodeRequest request) {
         return new Event.NodesRead(
                 request,

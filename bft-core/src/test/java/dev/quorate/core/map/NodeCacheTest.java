@@ -94,7 +94,8 @@ class NodeCacheTest {
 
     @Test
     void theCacheGrowsWithTheHeap() {
-        assertThat(MapStore.Memory.of(16L << 30)).isEqualTo(new MapStore.Memory(2L << 30, 32 << 20));
+        assertThat(MapStore.Memory.of(512L << 20)).isEqualTo(new MapStore.Memory(64 << 20, 16 << 20));
+        assertThat(MapStore.Memory.of(4L << 30)).isEqualTo(new MapStore.Memory(960 << 20, 240 << 20));
     }
 
     @Test

@@ -122,7 +122,8 @@ class PinsTest {
         open(32 << 10);
         fill(1);
         Pins pins = new Pins();
-        pins.onSpill(Optional.of(new Roots.Root(at, checkpoint().node())));
+        pins.onSpillBegun();
+        pins.onSpillWritten(new Roots.Root(at, checkpoint().node()));
         Pins.Pin earlier = pins.open();
         pins.onCheckpoint(pins.open());
         Pins.Pin later = pins.open();

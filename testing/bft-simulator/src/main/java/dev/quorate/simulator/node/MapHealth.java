@@ -100,10 +100,10 @@ public final class MapHealth {
         return engine.writes();
     }
 
-    /** The service has returned from a call, before which the engine had had so many {@link #writes}. */
-    void onCalled(long writesBefore) {
+    /** A job has ended, before which the engine had had so many {@link #writes}. */
+    void ifWrittenSince(long writesBefore, Situation reached) {
         if (writes() > writesBefore) {
-            replica.reached(Situation.MAP_SPILLED);
+            replica.reached(reached);
         }
     }
 

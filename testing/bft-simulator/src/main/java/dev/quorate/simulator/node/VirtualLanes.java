@@ -66,6 +66,7 @@ final class VirtualLanes {
                         timing.extraSnapshotNanos() + random.between(0, timing.maxSnapshotNanos()),
                         () -> storeMap(step));
             case WRITE_SNAPSHOT -> inService(replica.map().exists() ? mapNanos() : 0, atOnce);
+            case SPILL -> after(mapNanos(), () -> spill(step));
             case CHANGE_MAP, READ_MAP -> after(mapNanos(), onDisk);
             case INSPECT_STORE, INSPECT_USIG -> after(0, atOnce);
             case CERTIFY -> certify(step);
@@ -88,8 +89,16 @@ final class VirtualLanes {
     private void call(Host.Step step) {
         long writes = replica.map().writes();
         perform(Job.CALL, step, then -> {
-            replica.map().onCalled(writes);
+            replica.map().ifWrittenSince(writes, Situation.SERVICE_WAITS_FOR_SPILL);
             process.afterSpentTime(then);
+        });
+    }
+
+    private void spill(Host.Step step) {
+        long writes = replica.map().writes();
+        perform(Job.SPILL, step, then -> {
+            replica.map().ifWrittenSince(writes, Situation.MAP_SPILLED);
+            afterDisk(then);
         });
     }
 

@@ -93,6 +93,7 @@ public enum Situation {
 
     // --- maps
     MAP_SPILLED("replica writes changed nodes before a checkpoint"),
+    SERVICE_WAITS_FOR_SPILL("service needs the next spill before the last one is written"),
     MAP_FETCHED_BY_DIFFERENCE("replica fetches only a part of a map, and has the rest"),
     MAP_FETCH_RESUMED("replica restarts with a partly fetched map, and fetches again"),
     MAP_FETCH_RETARGETED("replica turns from a partly fetched map to a newer one"),
