@@ -19,6 +19,9 @@ final class Edit {
 
     static final int MAX_CHILDREN = 32;
 
+    /** What a new entry takes on the heap beside its key and value. */
+    private static final int ENTRY_OVERHEAD_BYTES = 32;
+
     private final NodeSource source;
     private final SequenceNumber at;
     private final Budget budget;
@@ -37,7 +40,7 @@ final class Edit {
         this.budget = budget;
         this.source = source;
         this.at = at;
-        this.key = key.compact(); // Each node would copy a slice.
+        this.key = key;
         this.value = value;
     }
 
@@ -58,11 +61,11 @@ final class Edit {
         return changedBytes;
     }
 
-    /** Returns the new root. Null stands for an empty map. */
-    Link applyTo(Link root) {
-        Node edited = edit(root == null ? Node.empty(Node.LEAF) : open(root));
+    /** Returns the new root, if anything {@linkplain #hasChanged has changed}. Null stands for an empty map. */
+    Link applyTo(Descent root) {
+        Node edited = root == null ? editLeaf(Node.empty(Node.LEAF), -1, false) : edit(root);
         if (!hasChanged) {
-            return root;
+            return null;
         }
         budget.onCopied(copiedBytes);
         if (edited.count() == 0) {
@@ -75,19 +78,26 @@ final class Edit {
     }
 
     private Node open(Link link) {
-        changedBytes += link.isHandedOver() ? link.length() : 0;
-        copiedBytes += link.isMadeBy(budget) ? 0 : link.length();
-        return link.follow(source);
+        Node node = link.follow(source);
+        countCopy(link, node);
+        return node;
+    }
+
+    private void countCopy(Link link, Node node) {
+        changedBytes += link.isHandedOver() ? node.length() : 0;
+        copiedBytes += link.isMadeBy(budget) ? 0 : node.length();
     }
 
     /** Returns the node after the write. It may be too large or too small, which its parent corrects. */
-    private Node edit(Node node) {
+    private Node edit(Descent step) {
+        Node node = step.node();
+        countCopy(step.link(), node);
         if (node.level() == Node.LEAF) {
-            return editLeaf(node);
+            return editLeaf(node, step.floor(), step.isAtKey());
         }
-        int from = Math.max(0, node.floor(key));
+        int from = Math.max(0, step.floor());
         int to = from + 1;
-        Node child = edit(open(node.child(from)));
+        Node child = edit(step.below() != null ? step.below() : Descent.of(key, node.child(from), source));
         if (!hasChanged) {
             return node;
         }
@@ -101,14 +111,12 @@ final class Edit {
         return node.replace(from, to, parentOf(child));
     }
 
-    private Node editLeaf(Node leaf) {
-        int floor = leaf.floor(key);
-        boolean exists = floor >= 0 && leaf.hasKey(floor, key);
+    private Node editLeaf(Node leaf, int floor, boolean exists) {
         hasChanged = exists || value.isPresent();
         int entryBytes = value.map(bytes -> key.length() + bytes.length()).orElse(0);
         addedEntries = (value.isPresent() ? 1 : 0) - (exists ? 1 : 0);
         addedBytes = (long) entryBytes - (exists ? leaf.entryBytes(floor) : 0);
-        changedBytes += entryBytes;
+        changedBytes += entryBytes + ENTRY_OVERHEAD_BYTES;
         return leaf.replace(exists ? floor : floor + 1, floor + 1, newEntry());
     }
 
@@ -135,11 +143,7 @@ final class Edit {
         if (node.level() > Node.LEAF) {
             return node.count() / 2;
         }
-        int middle = 1;
-        while (middle < node.count() - 1 && node.offset(middle) < node.length() / 2) {
-            middle++;
-        }
-        return middle;
+        return Math.clamp(node.middleByBytes(), 1, node.count() - 1);
     }
 
     private static boolean isTooLarge(Node node) {

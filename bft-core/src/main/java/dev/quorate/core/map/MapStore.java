@@ -256,7 +256,7 @@ public final class MapStore implements Closeable {
             attempt(() -> engine.write(changes, sync));
             health.check();
             changed.forEach((link, content) -> {
-                nodes.remember(link.id(), link.follow(NodeSource.NONE).stored(content));
+                nodes.remember(link.id(), Node.parse(content));
                 link.onStored();
             });
             nodesWritten += changed.size();

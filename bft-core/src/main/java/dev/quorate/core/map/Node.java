@@ -1,5 +1,9 @@
 package dev.quorate.core.map;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 import dev.quorate.core.StateMap;
 import dev.quorate.crypto.Bytes;
 import java.io.IOException;
@@ -22,7 +26,8 @@ import java.util.function.Function;
  * each entry    length (2) and bytes of the key; then length (4) and bytes of the value, or -1 (4) and a {@link NodeId}
  * </pre>
  *
- * Lookups work on the bytes as they are, so reading a node costs one pass over its lengths.
+ * Lookups work on the bytes as they are, so reading a node costs one pass over its lengths. A write copies no entry: the new node
+ * refers to each where it lies, until the thread that stores it puts them together.
  */
 public final class Node {
     static final int VALUE = 0;
@@ -36,47 +41,62 @@ public final class Node {
     public static final int MAX_BYTES =
             HEADER_BYTES + LENGTHS_BYTES + StateMap.MAX_KEY_BYTES + StateMap.MAX_VALUE_BYTES;
 
+    private static final VarHandle CHAR = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+    private final int level;
+    private final int length;
+
+    /** The encoding, but for the ids of {@link #changed} children. Null if the entries are scattered. */
     private final byte[] bytes;
 
-    /** Where each entry begins, and where the last one ends. */
+    /** The array that has each entry, if they are scattered. */
+    private final byte[][] scattered;
+
+    /** Where each entry begins in its array. */
     private final int[] starts;
 
-    /** The children whose ids are not in {@link #bytes} yet, by entry. Null if there are none, as in a node that was read. */
+    /** The children whose ids are not in their entries yet, by entry. Null if there are none, as in a node that was read. */
     private final Link[] changed;
 
-    private Node(byte[] bytes, int[] starts, Link[] changed) {
+    private Node(int level, int length, byte[] bytes, byte[][] scattered, int[] starts, Link[] changed) {
+        this.level = level;
+        this.length = length;
         this.bytes = bytes;
+        this.scattered = scattered;
         this.starts = starts;
         this.changed = changed;
+    }
+
+    private Node(byte[] bytes, int[] starts, Link[] changed) {
+        this(bytes[0], bytes.length, bytes, null, starts, changed);
     }
 
     /** Reads a node. Throws {@link IllegalArgumentException} if it has no entry, or if one does not fit. */
     public static Node parse(Bytes content) {
         byte[] bytes = content.unsafeArray();
-        ByteBuffer in = ByteBuffer.wrap(bytes);
         int[] starts = new int[32];
         int count = 0;
         long at = HEADER_BYTES;
         while (at + LENGTHS_BYTES <= bytes.length) {
-            if (count + 1 == starts.length) {
+            if (count == starts.length) {
                 starts = Arrays.copyOf(starts, 2 * starts.length);
             }
             starts[count++] = (int) at;
-            at += LENGTHS_BYTES + in.getChar((int) at);
+            at += LENGTHS_BYTES + (char) CHAR.get(bytes, (int) at);
             if (at <= bytes.length) {
-                int length = in.getInt((int) at - Integer.BYTES);
+                int length = (int) INT.get(bytes, (int) at - Integer.BYTES);
                 at += length == CHILD ? NodeId.BYTES : Integer.toUnsignedLong(length);
             }
         }
         if (count == 0 || at != bytes.length) {
             throw new IllegalArgumentException("a malformed node of " + bytes.length + " bytes");
         }
-        starts[count] = bytes.length;
-        return new Node(bytes, Arrays.copyOf(starts, count + 1), null);
+        return new Node(bytes, Arrays.copyOf(starts, count), null);
     }
 
     static Node empty(int level) {
-        return new Node(new byte[] {(byte) level}, new int[] {HEADER_BYTES}, null);
+        return new Node(new byte[] {(byte) level}, new int[0], null);
     }
 
     /** A node whose only entry is a value. */
@@ -101,7 +121,7 @@ public final class Node {
     }
 
     private static Node single(byte[] bytes, Link child) {
-        return new Node(bytes, new int[] {HEADER_BYTES, bytes.length}, child == null ? null : new Link[] {child});
+        return new Node(bytes, new int[] {HEADER_BYTES}, child == null ? null : new Link[] {child});
     }
 
     // --- reading
@@ -117,35 +137,63 @@ public final class Node {
     }
 
     int level() {
-        return bytes[0];
+        return level;
     }
 
     /** The number of entries. */
     int count() {
-        return starts.length - 1;
+        return starts.length;
     }
 
     /** The length of its encoding. */
     int length() {
-        return bytes.length;
+        return length;
     }
 
-    /** How many bytes lie before an entry. */
-    int offset(int entry) {
-        return starts[entry];
+    /** The first entry that begins in the second half of the encoding, or the number of entries if none does. */
+    int middleByBytes() {
+        int entry = 0;
+        for (int offset = HEADER_BYTES; offset < length / 2; entry++) {
+            offset += lengthOf(entry);
+        }
+        return entry;
+    }
+
+    private byte[] arrayOf(int entry) {
+        return bytes != null ? bytes : scattered[entry];
     }
 
     private int keyLength(int entry) {
-        return (bytes[starts[entry]] & 0xff) << 8 | (bytes[starts[entry] + 1] & 0xff);
+        return (char) CHAR.get(arrayOf(entry), starts[entry]);
     }
 
     private int payloadAt(int entry) {
         return starts[entry] + LENGTHS_BYTES + keyLength(entry);
     }
 
+    private int valueLength(int entry) {
+        return (int) INT.get(arrayOf(entry), payloadAt(entry) - Integer.BYTES);
+    }
+
+    private int endOf(int entry) {
+        return payloadAt(entry) + (isChild(entry) ? NodeId.BYTES : valueLength(entry));
+    }
+
+    private int lengthOf(int entry) {
+        return endOf(entry) - starts[entry];
+    }
+
+    private int lengthOf(int from, int to) {
+        int sum = 0;
+        for (int entry = from; entry < to; entry++) {
+            sum += lengthOf(entry);
+        }
+        return sum;
+    }
+
     /** Shares the node's memory. */
     Bytes key(int entry) {
-        return Bytes.wrap(bytes, starts[entry] + Short.BYTES, keyLength(entry));
+        return Bytes.wrap(arrayOf(entry), starts[entry] + Short.BYTES, keyLength(entry));
     }
 
     /** The last entry whose key is at most {@code key}; -1 if there is none. */
@@ -166,7 +214,7 @@ public final class Node {
 
     private int compareKey(int entry, byte[] other) {
         int from = starts[entry] + Short.BYTES;
-        return Arrays.compareUnsigned(bytes, from, from + keyLength(entry), other, 0, other.length);
+        return Arrays.compareUnsigned(arrayOf(entry), from, from + keyLength(entry), other, 0, other.length);
     }
 
     boolean hasKey(int entry, Bytes key) {
@@ -175,13 +223,11 @@ public final class Node {
 
     /** Whether an entry has the first key of {@code that}. */
     boolean hasFirstKeyOf(int entry, Node that) {
-        int from = starts[entry];
-        int to = payloadAt(entry) - Integer.BYTES;
-        return Arrays.equals(bytes, from, to, that.bytes, HEADER_BYTES, that.payloadAt(0) - Integer.BYTES);
+        return key(entry).equals(that.key(0));
     }
 
     boolean isChild(int entry) {
-        return bytes[payloadAt(entry) - Integer.BYTES] == CHILD;
+        return valueLength(entry) == CHILD;
     }
 
     boolean hasChildren() {
@@ -207,7 +253,7 @@ public final class Node {
 
     /** Only for a node that was read. */
     NodeId childId(int entry) {
-        return NodeId.read(bytes, payloadAt(entry));
+        return NodeId.read(arrayOf(entry), payloadAt(entry));
     }
 
     /** The ids of all children of a node that was read, in their order. */
@@ -240,36 +286,32 @@ public final class Node {
     /** Whether an entry of this node equals one of {@code that}. Both have to be nodes that were read. */
     boolean hasSame(int entry, Node that, int thatEntry) {
         return Arrays.equals(
-                bytes,
-                starts[entry],
-                starts[entry + 1],
-                that.bytes,
-                that.starts[thatEntry],
-                that.starts[thatEntry + 1]);
+                bytes, starts[entry], endOf(entry), that.bytes, that.starts[thatEntry], that.endOf(thatEntry));
     }
 
     /** A copy of the value of a leaf's entry, wherever it lies. */
     Bytes value(int entry, NodeSource source) {
         return isChild(entry)
                 ? child(entry).follow(source).value(0, source)
-                : Bytes.wrap(Arrays.copyOfRange(bytes, payloadAt(entry), starts[entry + 1]));
+                : Bytes.wrap(Arrays.copyOfRange(arrayOf(entry), payloadAt(entry), endOf(entry)));
     }
 
     /** The length of key and value of a leaf's entry. Reads no large value. */
     int entryBytes(int entry) {
-        int encoded = isChild(entry) ? child(entry).length() - HEADER_BYTES : starts[entry + 1] - starts[entry];
+        int encoded = isChild(entry) ? child(entry).length() - HEADER_BYTES : lengthOf(entry);
         return encoded - LENGTHS_BYTES;
     }
 
     /** The node's bytes, with the ids that {@code ids} gives its changed children. */
     Bytes encode(Function<Link, NodeId> ids) {
-        if (changed == null || !hasChildren()) {
+        if (bytes != null && changed == null) {
             return Bytes.wrap(bytes);
         }
-        ByteBuffer out = ByteBuffer.wrap(bytes.clone());
+        ByteBuffer out = ByteBuffer.allocate(length).put((byte) level);
         for (int entry = 0; entry < count(); entry++) {
-            if (changed[entry] != null) {
-                ids.apply(changed[entry]).write(out.position(payloadAt(entry)));
+            out.put(arrayOf(entry), starts[entry], lengthOf(entry));
+            if (changed != null && changed[entry] != null) {
+                ids.apply(changed[entry]).write(out.position(out.position() - NodeId.BYTES));
             }
         }
         return Bytes.wrap(out.array());
@@ -279,27 +321,21 @@ public final class Node {
 
     /** A node in which the entries of {@code inserted} take the place of those from {@code from} up to {@code to}. */
     Node replace(int from, int to, Node inserted) {
-        int added = inserted.length() - HEADER_BYTES;
         Node result = sized(
                 count() - (to - from) + inserted.count(),
-                length() - (starts[to] - starts[from]) + added,
+                length - lengthOf(from, to) + inserted.length - HEADER_BYTES,
                 changed != null || inserted.changed != null);
-        result.copy(0, this, 0, from);
-        result.copy(from, inserted, 0, inserted.count());
-        result.copy(from + inserted.count(), this, to, count());
+        result.refer(0, this, 0, from);
+        result.refer(from, inserted, 0, inserted.count());
+        result.refer(from + inserted.count(), this, to, count());
         return result;
     }
 
-    /** A node in which an entry keeps its key and gets another child. Both nodes share their bytes. */
+    /** A node in which an entry keeps its key and gets another child. */
     Node withChild(int entry, Link child) {
         Link[] children = changed == null ? new Link[count()] : changed.clone();
         children[entry] = child;
-        return new Node(bytes, starts, children);
-    }
-
-    /** What {@link #parse} would make of this node's {@linkplain #encode encoding}. */
-    Node stored(Bytes encoding) {
-        return new Node(encoding.unsafeArray(), starts, null);
+        return new Node(level, length, bytes, scattered, starts, children);
     }
 
     Node append(Node next) {
@@ -308,24 +344,23 @@ public final class Node {
 
     /** A node with the entries from {@code from} up to {@code to}. */
     Node slice(int from, int to) {
-        Node result = sized(to - from, HEADER_BYTES + starts[to] - starts[from], changed != null);
-        result.copy(0, this, from, to);
+        Node result = sized(to - from, HEADER_BYTES + lengthOf(from, to), changed != null);
+        result.refer(0, this, from, to);
         return result;
     }
 
-    private Node sized(int count, int length, boolean hasChanged) {
-        Node result = new Node(new byte[length], new int[count + 1], hasChanged ? new Link[count] : null);
-        result.bytes[0] = bytes[0];
-        result.starts[0] = HEADER_BYTES;
-        return result;
+    private Node sized(int count, int encodedLength, boolean hasChanged) {
+        return new Node(
+                level, encodedLength, null, new byte[count][], new int[count], hasChanged ? new Link[count] : null);
     }
 
-    /** Fills a new node, which has its entries before {@code at} already. */
-    private void copy(int at, Node source, int from, int to) {
-        System.arraycopy(source.bytes, source.starts[from], bytes, starts[at], source.starts[to] - source.starts[from]);
-        int shift = starts[at] - source.starts[from];
-        for (int i = 1; i <= to - from; i++) {
-            starts[at + i] = source.starts[from + i] + shift;
+    /** Fills a part of a new node. */
+    private void refer(int at, Node source, int from, int to) {
+        System.arraycopy(source.starts, from, starts, at, to - from);
+        if (source.bytes != null) {
+            Arrays.fill(scattered, at, at + to - from, source.bytes);
+        } else {
+            System.arraycopy(source.scattered, from, scattered, at, to - from);
         }
         if (source.changed != null) {
             System.arraycopy(source.changed, from, changed, at, to - from);

@@ -27,6 +27,9 @@ final class Transaction implements StateMap {
 
     private Tree tree;
 
+    /** That of the last lookup in {@link #tree}, for a write that may follow; null if there is none. */
+    private Descent lastDescent;
+
     /** The position of the writes; null if the map is read-only. */
     private final SequenceNumber at;
 
@@ -146,10 +149,19 @@ final class Transaction implements StateMap {
     @Override
     public Optional<Bytes> get(Bytes key) {
         requireOpen();
-        Optional<Bytes> value = tree.get(Objects.requireNonNull(key, "key"));
+        Optional<Bytes> value = tree.valueAt(descend(Objects.requireNonNull(key, "key")));
         note(key, key);
         budget.onRead(value.isPresent() ? key.length() + value.get().length() : 0);
         return value;
+    }
+
+    private Descent descend(Bytes key) {
+        Descent descent = lastDescent;
+        if (descent == null || !descent.key().equals(key)) {
+            descent = tree.descend(key);
+            lastDescent = at == null ? null : descent;
+        }
+        return descent;
     }
 
     @Override
@@ -174,7 +186,8 @@ final class Transaction implements StateMap {
     }
 
     private void write(Bytes key, Optional<Bytes> value) {
-        Tree next = tree.write(key, value, at, budget);
+        Tree next = tree.write(key, descend(key), value, at, budget);
+        lastDescent = null;
         tree = isTallied.test(key) ? next.tallyingSince(tree) : next;
     }
 

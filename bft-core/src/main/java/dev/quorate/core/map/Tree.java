@@ -76,17 +76,16 @@ public final class Tree {
 
     /** Visits only the nodes on the path to {@code key}. */
     public Optional<Bytes> get(Bytes key) {
-        if (root == null) {
-            return Optional.empty();
-        }
-        Bytes sought = key.compact(); // Each node would copy a slice.
-        Node node = root.follow(source);
-        int entry = node.floor(sought);
-        while (entry >= 0 && node.level() > Node.LEAF) {
-            node = node.child(entry).follow(source);
-            entry = node.floor(sought);
-        }
-        return entry >= 0 && node.hasKey(entry, sought) ? Optional.of(node.value(entry, source)) : Optional.empty();
+        return valueAt(descend(key));
+    }
+
+    /** Null if the map is empty. */
+    Descent descend(Bytes key) {
+        return root == null ? null : Descent.of(key.compact(), root, source); // Each node would copy a slice.
+    }
+
+    Optional<Bytes> valueAt(Descent descent) {
+        return descent == null ? Optional.empty() : descent.value(source);
     }
 
     /** See {@link StateMap#range} and {@link Cursor}. */
@@ -101,18 +100,18 @@ public final class Tree {
 
     /** The caller checks the lengths of key and value. */
     public Tree put(Bytes key, Bytes value, SequenceNumber at) {
-        return write(key, Optional.of(value), at, Budget.unlimited());
+        return write(key, descend(key), Optional.of(value), at, Budget.unlimited());
     }
 
     /** Returns this tree if the key is absent. */
     public Tree delete(Bytes key, SequenceNumber at) {
-        return write(key, Optional.empty(), at, Budget.unlimited());
+        return write(key, descend(key), Optional.empty(), at, Budget.unlimited());
     }
 
     /** A put, or without a value a delete. */
-    Tree write(Bytes key, Optional<Bytes> value, SequenceNumber at, Budget budget) {
-        Edit edit = new Edit(source, at, key, value, budget);
-        Link next = edit.applyTo(root);
+    Tree write(Bytes key, Descent descent, Optional<Bytes> value, SequenceNumber at, Budget budget) {
+        Edit edit = new Edit(source, at, key.compact(), value, budget);
+        Link next = edit.applyTo(descent);
         return edit.hasChanged()
                 ? new Tree(
                         source,

@@ -127,7 +127,7 @@ class TreeTest {
         Node after = before.withChild(0, second);
 
         assertThat(after.content().unsafeArray()).isSameAs(before.content().unsafeArray());
-        assertThat(after.stored(after.encode(Link::id)).childIds()).containsExactly(second.id());
+        assertThat(Node.parse(after.encode(Link::id)).childIds()).containsExactly(second.id());
         assertThat(before.childIds()).containsExactly(first.id());
     }
 }
