@@ -28,6 +28,7 @@ import dev.quorate.crypto.Digest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -136,5 +137,12 @@ public abstract class TestParts {
         for (int i = 0; i < times; i++) {
             action.run();
         }
+    }
+
+    /** What one of four replicas remembers whose last epochs have ended for the REJOINs of these, and no earlier one for any. */
+    protected static Carryover.Ends afterRejoinsOf(List<Integer> replicas) {
+        List<List<Integer>> rejoined = new ArrayList<>(Collections.nCopies(16 - replicas.size(), List.of()));
+        replicas.forEach(replica -> rejoined.add(List.of(replica)));
+        return new Carryover.Ends(rejoined, false);
     }
 }

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The REJOINs that wait at replica 1, and its own. */
 class RejoinsStepsTest extends TestParts {
-    private static final Carryover.Ends AFTER_REJOIN_OF_2 = new Carryover.Ends(List.of(List.of(2)), false);
+    private static final Carryover.Ends AFTER_REJOIN_OF_2 = afterRejoinsOf(List.of(2));
     private static final Bytes NONCE = ROOT.toBytes();
 
     private Verified<Rejoin> rejoin(int replica, Bytes nonce) {
@@ -310,7 +310,7 @@ class RejoinsStepsTest extends TestParts {
 
     @Test
     void aFaultyPrimaryThatEndsEachEpochEarlyDelaysARepeatedRejoinForOnlyNSquaredEpochs() {
-        Carryover.Ends ends = AFTER_REJOIN_OF_2;
+        Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
         for (int epoch = 1; epoch <= 18; epoch++) {
             use(keys, new CommonParts());
             inherit(ends);

@@ -39,7 +39,7 @@ class LaggardsTest extends TestParts {
     private void begin(int epochsWithLaggard) {
         use(ConfigAndKeys.of(Protocol.PBFT, 4, 4, SMALL).renewedAt(seq(4)), InstantLinks.pbft());
         Carryover none = Carryover.NONE;
-        Carryover.Ends ends = new Carryover.Ends(List.of(List.of(2)), false);
+        Carryover.Ends ends = afterRejoinsOf(List.of(2));
         bare.inherit(new Carryover(
                 none.timing(),
                 none.judging(),

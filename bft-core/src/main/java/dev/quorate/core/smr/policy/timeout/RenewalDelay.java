@@ -7,6 +7,7 @@ import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Renewal;
 import dev.quorate.core.smr.Carryover;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -47,7 +48,9 @@ public final class RenewalDelay {
     }
 
     public Carryover.Ends carryover(Handover end) {
-        List<List<Integer>> rejoined = new ArrayList<>(ends.rejoined());
+        boolean isFirst = config.epoch().isFirst() && ends.rejoined().isEmpty(); // Then nobody remembers more.
+        List<List<Integer>> rejoined =
+                new ArrayList<>(isFirst ? Collections.nCopies(epochs(), List.of()) : ends.rejoined());
         rejoined.add(Renewal.decode(end.configuration()).stream()
                 .flatMap(renewal -> renewal.nonces().keySet().stream())
                 .map(replica -> config.replica(replica).number())
@@ -63,17 +66,17 @@ public final class RenewalDelay {
 
     /** Whether this replica would order another REJOIN of {@code replica} now. */
     public boolean permits(ReplicaId replica) {
-        return rejoinsOf(replica) == 0 || hasLasted(idleTicksFor(replica), coolDown.ticks());
+        return rejoinsOf(replica) == 0 || hasLasted(idleTicksAfter(rejoinsOf(replica)), coolDown.ticks());
     }
 
-    /** Whether every correct primary would, unless it has counted more of that replica's repetitions. */
+    /** Whether every correct primary would. It may have counted a repetition in each epoch that this replica does not remember. */
     public boolean permitsEverywhere(ReplicaId replica) {
-        return (ends.rejoined().size() >= epochs() && rejoinsOf(replica) == 0)
-                || hasLasted(idleTicksFor(replica), coolDown.mostTicks());
+        long most = rejoinsOf(replica) + Math.max(0, epochs() - ends.rejoined().size());
+        return most == 0 || hasLasted(idleTicksAfter(most), coolDown.mostTicks());
     }
 
-    private long idleTicksFor(ReplicaId replica) {
-        return idleTicks << Math.max(doublings, Math.min(MOST_DOUBLINGS, rejoinsOf(replica) - 1));
+    private long idleTicksAfter(long rejoins) {
+        return idleTicks << Math.max(doublings, Math.min(MOST_DOUBLINGS, rejoins - 1));
     }
 
     private long rejoinsOf(ReplicaId replica) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,15 +17,15 @@ class RenewalDelayTest extends TestParts {
     @ParameterizedTest
     @CsvSource({"1, 50", "2, 100", "3, 200", "5, 800", "8, 800"})
     void theDelayDoublesWithEachRejoinOfTheSameReplicaUpToFourTimes(int rejoins, int ticks) {
-        List<List<Integer>> rejoined = new ArrayList<>(Collections.nCopies(rejoins, List.of(2)));
-        rejoined.add(List.of(3));
+        List<Integer> rejoined = new ArrayList<>(Collections.nCopies(rejoins, 2));
+        rejoined.add(3);
         Carryover none = Carryover.NONE;
         RenewalDelay delay = new RenewalDelay(keys.config());
         delay.inherit(new Carryover(
                 none.timing(),
                 none.judging(),
                 none.coolDown(),
-                new Carryover.Ends(rejoined, false),
+                afterRejoinsOf(rejoined),
                 0,
                 none.chunks(),
                 List.of(),
@@ -38,6 +39,17 @@ class RenewalDelayTest extends TestParts {
 
         delay.onTick();
         assertThat(delay.permits(id(2))).isTrue();
+        assertThat(delay.permitsEverywhere(id(2))).isTrue();
+    }
+
+    @Test
+    void aNewMemberBlamesNoPrimaryThatRemembersMoreRejoins() {
+        RenewalDelay delay = new RenewalDelay(keys.renewedAt(seq(4)).config());
+
+        repeat(799, delay::onTick);
+        assertThat(delay.permits(id(2))).isTrue();
+        assertThat(delay.permitsEverywhere(id(2))).isFalse();
+        delay.onTick();
         assertThat(delay.permitsEverywhere(id(2))).isTrue();
     }
 }
