@@ -186,6 +186,11 @@ public class Checkpoints {
         return !requested.isEmpty();
     }
 
+    /** Whether the service has to wait with a snapshot until the one before is written. It executes and predicts nothing meanwhile. */
+    public boolean holdsUpService() {
+        return requested.size() > 1;
+    }
+
     /** The service has just executed the last batch of an interval: requests a snapshot. */
     public void begin(SequenceNumber at, Bookkeeping bookkeeping) {
         requested.add(at);

@@ -10,6 +10,7 @@ import dev.quorate.core.message.Rejoin;
 import dev.quorate.core.smr.Carryover;
 import dev.quorate.core.smr.TestParts;
 import dev.quorate.core.smr.Work;
+import dev.quorate.core.smr.state.Bookkeeping;
 import dev.quorate.core.wire.Verified;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.usig.UsigBudget;
@@ -82,6 +83,19 @@ class WaitsTest extends TestParts {
         pass(tenure);
 
         assertThat(suspects()).isEqualTo(!isLow);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void thePrimaryIsNotSilentWhileASnapshotWaitsForTheOneBefore(int snapshots, boolean isSuspected) {
+        for (int i = 1; i <= snapshots; i++) {
+            parts.checkpoints.begin(seq(4L * i), Bookkeeping.of(Bytes.EMPTY));
+        }
+        parts.pool.offer(request(0, 1, 1), 0);
+
+        pass((int) parts.synchronizer.timeoutTicks() + 1);
+
+        assertThat(suspects()).isEqualTo(isSuspected);
     }
 
     @Test

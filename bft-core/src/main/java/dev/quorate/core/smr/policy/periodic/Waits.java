@@ -177,7 +177,7 @@ public final class Waits {
         // At the end of the window or epoch, no primary may order, and a replica has to write its state.
         boolean isAtEnd = execution.waitsForStable() || execution.hasEnded();
         // While this replica's service is busy, the primary may be waiting for its own service, too.
-        boolean isIdle = !execution.isServiceBusy();
+        boolean isIdle = !execution.isServiceBusy() && !checkpoints.holdsUpService();
         monitor.onTick(new PrimaryMonitor.Progress(
                 execution.scheduled(),
                 isAtEnd ? checkpoints.stored() : execution.executed(),
