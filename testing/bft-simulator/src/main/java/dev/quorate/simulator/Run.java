@@ -65,6 +65,9 @@ final class Run {
     /** A run with more steps than this is in a loop, or its faulty parties send without bound. */
     private static final long MAX_STEPS = 5_000_000;
 
+    /** A call with a split result is repeated until it times out, for up to an hour. Those steps are counted apart. */
+    private static final long STEPS_UNTIL_TIMEOUT = 4 * MAX_STEPS;
+
     private static final int OPERATIONS_IN_LAST_ROUND = 5;
 
     /** Enough for several windows, for bulk to queue up, and for a slow primary to outlast its tenure. */
@@ -81,6 +84,7 @@ final class Run {
     private final Optional<Backups> backups;
     private final Tenures tenures = new Tenures();
     private final SplitResults splitResults = new SplitResults();
+    private long maxSteps = MAX_STEPS;
     private final TenureChecker keptTenures;
     private final RepeatsChecker repeats;
     private final TimerWatch timers;
@@ -330,7 +334,11 @@ final class Run {
             return false;
         }
         world.exempt(Exemption.SPLIT_RESULT);
-        return runUntil(world.now() + timeout.toNanos(), advances);
+        long before = world.scheduler().executed();
+        maxSteps += STEPS_UNTIL_TIMEOUT;
+        boolean hasAdvanced = runUntil(world.now() + timeout.toNanos(), advances);
+        maxSteps += world.scheduler().executed() - before - STEPS_UNTIL_TIMEOUT;
+        return hasAdvanced;
     }
 
     private Optional<Violation> requireServed(boolean served) {
@@ -356,8 +364,8 @@ final class Run {
             if (!world.scheduler().step(deadlineNanos)) {
                 return false;
             }
-            if (world.scheduler().executed() > MAX_STEPS) {
-                world.violated(Invariant.BOUNDED_WORK.violated("more than " + MAX_STEPS + " steps in one run"));
+            if (world.scheduler().executed() > maxSteps) {
+                world.violated(Invariant.BOUNDED_WORK.violated("more than " + maxSteps + " steps in one run"));
             }
         }
         return true;
