@@ -86,8 +86,14 @@ public enum Job {
      */
     public boolean usesStore() {
         return switch (this) {
-            case KEEP_INSTALLED_STATE, STORE_MAP, KEEP_SNAPSHOT, SPILL, CHANGE_MAP, READ_MAP, INSPECT_STORE, INSPECT_USIG ->
-                true;
+            case KEEP_INSTALLED_STATE,
+                    STORE_MAP,
+                    KEEP_SNAPSHOT,
+                    SPILL,
+                    CHANGE_MAP,
+                    READ_MAP,
+                    INSPECT_STORE,
+                    INSPECT_USIG -> true;
             default -> false;
         };
     }

@@ -1,7 +1,5 @@
 package dev.quorate.core.driver;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-
 import dev.quorate.core.NamedCall;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.map.MapDamagedException;
@@ -13,6 +11,7 @@ import dev.quorate.core.storage.StoreException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
