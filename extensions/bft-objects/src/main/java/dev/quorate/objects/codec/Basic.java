@@ -35,4 +35,9 @@ record Basic<T>(
     public T sample(RandomGenerator random) {
         return sampler.apply(random);
     }
+
+    @Override
+    public Fidelity fidelity() {
+        return Fidelity.EXACT;
+    }
 }

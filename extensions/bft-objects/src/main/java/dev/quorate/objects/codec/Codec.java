@@ -25,6 +25,11 @@ public interface Codec<T> extends Decoder<T> {
     /** Whether a value never changes once it is made. */
     boolean isConstant();
 
+    /** What it takes to know that a value will be read back unchanged, if its containers are read as {@link Frozen} ones. */
+    default Fidelity fidelity() {
+        return Fidelity.UNKNOWN;
+    }
+
     /** A value for a simulation, drawn from a small set so that values repeat. */
     T sample(RandomGenerator random);
 
@@ -36,9 +41,29 @@ public interface Codec<T> extends Decoder<T> {
      * @param isLimited whether values are refused that take more than linear time to read or to use
      * @param isAtClient whether a client reads them. Unlike a replica, it may decide by the hash codes in its process
      * @param defaults pays for the components that the bytes lack
+     * @param onAltered runs if a set or a map of this cluster's has merged its keys, or has sorted them anew
      */
     record Source(
-            CodedInputStream in, boolean isForeign, boolean isLimited, boolean isAtClient, DefaultsBudget defaults) {
+            CodedInputStream in,
+            boolean isForeign,
+            boolean isLimited,
+            boolean isAtClient,
+            DefaultsBudget defaults,
+            Runnable onAltered) {
+        public Source(
+                CodedInputStream in,
+                boolean isForeign,
+                boolean isLimited,
+                boolean isAtClient,
+                DefaultsBudget defaults) {
+            this(in, isForeign, isLimited, isAtClient, defaults, () -> {});
+        }
+
+        /** For a value that has just been written. */
+        public Source(CodedInputStream in, Runnable onAltered) {
+            this(in, false, false, false, DefaultsBudget.UNLIMITED, onAltered);
+        }
+
         public Source(CodedInputStream in, boolean isForeign, boolean isLimited) {
             this(in, isForeign, isLimited, false, DefaultsBudget.UNLIMITED);
         }

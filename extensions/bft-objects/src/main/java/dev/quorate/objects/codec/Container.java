@@ -141,13 +141,15 @@ public interface Container<C, E> {
     /** Replaces what it contains. A tree takes the elements in their order, without comparing them: call {@link #sort} next. */
     void fill(C container, List<E> elements);
 
-    /** Sorts a tree again if its keys contradict its order, as after a new version has changed how they are compared. */
-    default void sort(C container) {
-        if (!Trees.check(container).isSorted()) {
-            List<E> elements = copy(container);
-            clear(container);
-            elements.forEach(element -> add(container, element));
+    /** Sorts a tree again if its keys contradict its order, as after a new version has changed how they are compared. Returns whether they did. */
+    default boolean sort(C container) {
+        if (Trees.check(container).isSorted()) {
+            return false;
         }
+        List<E> elements = copy(container);
+        clear(container);
+        elements.forEach(element -> add(container, element));
+        return true;
     }
 
     /** What it contains now, in its order. */

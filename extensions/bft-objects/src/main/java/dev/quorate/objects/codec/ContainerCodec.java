@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * A collection or a map inside of a value: how many elements, and each of them.
@@ -60,20 +62,33 @@ final class ContainerCodec<C, E> implements Codec<C> {
                             + " comparator, which cannot be written: let its elements implement Comparable instead");
         }
         out.writeBoolNoTag(order == Order.NATURAL);
-        out.writeUInt32NoTag(container.elements(value).size());
-        if (order == Order.NONE) {
-            List<byte[]> elements = container.elements(value).stream()
-                    .map(element::encode)
-                    .sorted(Arrays::compareUnsigned)
-                    .toList();
-            for (byte[] bytes : elements) {
-                out.writeRawBytes(bytes);
-            }
-        } else {
-            for (E each : container.elements(value)) {
-                element.write(each, out);
-            }
+        Collection<E> elements = container.elements(value);
+        int size = elements.size();
+        out.writeUInt32NoTag(size);
+        if (size != (order == Order.NONE ? writeSorted(elements, out) : writeListed(elements, out))) {
+            throw new IllegalStateException("a " + value.getClass().getSimpleName() + " has a wrong size");
         }
+    }
+
+    /** Returns how many there were. */
+    private int writeSorted(Collection<E> elements, CodedOutputStream out) throws IOException {
+        List<byte[]> sortedBytes = elements.stream()
+                .map(element::encode)
+                .sorted(Arrays::compareUnsigned)
+                .toList();
+        for (byte[] bytes : sortedBytes) {
+            out.writeRawBytes(bytes);
+        }
+        return sortedBytes.size();
+    }
+
+    private int writeListed(Collection<E> elements, CodedOutputStream out) throws IOException {
+        int count = 0;
+        for (E each : elements) {
+            element.write(each, out);
+            count++;
+        }
+        return count;
     }
 
     /** Whether values have to come back exactly, as they do for all clients. */
@@ -115,7 +130,9 @@ final class ContainerCodec<C, E> implements Codec<C> {
         // Whatever a replica has written must be read, even a key that cannot be compared.
         C roomy = value instanceof ArrayDeque && all.contains(null) ? dequeWithNulls() : value;
         container.fill(roomy, all);
-        container.sort(roomy);
+        if (container.sort(roomy) || container.elements(roomy).size() != all.size()) {
+            in.onAltered().run();
+        }
         return roomy;
     }
 
@@ -132,6 +149,11 @@ final class ContainerCodec<C, E> implements Codec<C> {
     @Override
     public boolean isConstant() {
         return false;
+    }
+
+    @Override
+    public Fidelity fidelity() {
+        return (sorted.get() instanceof List ? Fidelity.EXACT : Fidelity.IF_READ).with(Stream.of(element));
     }
 
     @Override

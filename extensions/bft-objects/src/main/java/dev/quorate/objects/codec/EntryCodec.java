@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** An entry of a map. */
 record EntryCodec<K, V>(Codec<K> key, Codec<V> value) implements Codec<Map.Entry<K, V>> {
@@ -27,6 +28,11 @@ record EntryCodec<K, V>(Codec<K> key, Codec<V> value) implements Codec<Map.Entry
     @Override
     public boolean isConstant() {
         return key.isConstant() && value.isConstant();
+    }
+
+    @Override
+    public Fidelity fidelity() {
+        return Fidelity.EXACT.with(Stream.of(key, value));
     }
 
     @Override

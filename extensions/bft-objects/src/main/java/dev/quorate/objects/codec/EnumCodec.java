@@ -86,6 +86,11 @@ final class EnumCodec implements Codec<Enum<?>> {
     }
 
     @Override
+    public Fidelity fidelity() {
+        return Fidelity.EXACT;
+    }
+
+    @Override
     public Enum<?> sample(RandomGenerator random) {
         return List.copyOf(names.keySet()).get(random.nextInt(names.size()));
     }

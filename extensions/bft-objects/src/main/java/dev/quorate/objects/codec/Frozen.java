@@ -47,4 +47,9 @@ record Frozen(Codec<Object> codec) implements Wrapper<Object> {
             default -> Collections.unmodifiableList((List<?>) container);
         };
     }
+
+    @Override
+    public Fidelity fidelity() {
+        return codec.fidelity();
+    }
 }

@@ -34,6 +34,11 @@ record Nullable<T>(Codec<T> codec) implements Codec<T> {
         return codec.isConstant();
     }
 
+    @Override
+    public Fidelity fidelity() {
+        return codec.fidelity();
+    }
+
     /** A record may refuse its components. Later attempts draw from more values, and null is the last resort. */
     @Override
     public T sample(RandomGenerator random) {

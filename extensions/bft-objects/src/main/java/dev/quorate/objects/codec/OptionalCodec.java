@@ -30,6 +30,11 @@ record OptionalCodec(Codec<Object> content) implements Codec<Optional<Object>> {
     }
 
     @Override
+    public Fidelity fidelity() {
+        return content.fidelity();
+    }
+
+    @Override
     public Optional<Object> sample(RandomGenerator random) {
         return random.nextBoolean() ? Optional.ofNullable(content.sample(random)) : Optional.empty();
     }

@@ -57,6 +57,11 @@ final class SealedCodec<T> implements Codec<T> {
     }
 
     @Override
+    public Fidelity fidelity() {
+        return Fidelity.EXACT.with(codecs.stream());
+    }
+
+    @Override
     @SuppressWarnings("unchecked") // Every permitted type is a T.
     public T sample(RandomGenerator random) {
         return (T) codecs.get(random.nextInt(codecs.size())).sample(random);

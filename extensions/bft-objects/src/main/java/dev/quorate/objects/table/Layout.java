@@ -11,6 +11,7 @@ import dev.quorate.objects.UnfitException;
 import dev.quorate.objects.codec.Codec;
 import dev.quorate.objects.codec.Decoder;
 import dev.quorate.objects.codec.Evolution;
+import dev.quorate.objects.codec.Fidelity;
 import dev.quorate.objects.codec.KeyCodec;
 import dev.quorate.objects.codec.ObjectFormat;
 import dev.quorate.objects.codec.Shape;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Where one stored collection lies in the service's map, and how its entries are written. Replicas and clients share it.
@@ -48,9 +50,6 @@ public final class Layout<K, V> {
     static final Bytes INDEX_STATES = Bytes.wrap(new byte[] {7});
     private static final byte INDEX_ENTRY = 8;
 
-    /** A value as it is stored, and as it will be read. */
-    record Encoded<V>(Bytes stored, V readBack) {}
-
     private final String name;
     private final boolean isIndex;
     private final Shape shape;
@@ -61,6 +60,11 @@ public final class Layout<K, V> {
     private final byte[] prefix;
     private final Bytes countsKey;
     private final Bytes version;
+
+    /** Null until the first write, because they are found in class files. Clients never need them. */
+    private Fidelity ofKeys;
+
+    private Fidelity ofValues;
 
     /** @param name the stored names of the interface and the field, with a dot */
     public Layout(String name, Class<?> kind, Codec<Object> keyType, Codec<Object> values) {
@@ -270,18 +274,18 @@ public final class Layout<K, V> {
     // --- values
 
     /** Throws an {@link UnfitException} unless the key and the value will be read back unchanged. */
-    Encoded<V> encodeValue(Bytes key, V value) {
+    Bytes encodeValue(Bytes key, V value) {
         if (value == null) {
             throw new UnfitException("a value is null: remove the key instead");
+        } else if (ofValues == null) {
+            ofKeys = keyType.fidelity();
+            ofValues = values.fidelity();
         }
         try {
-            byte[] bytes = values.encode(value);
-            Bytes stored = Bytes.wrap(join(version.toArray(), bytes));
-            V readBack = decodeValue(stored, values);
-            if (Arrays.equals(values.encode(readBack), bytes)
-                    && encodeKey(decodeKey(key)).equals(key)) {
+            Bytes stored = withVersion(value);
+            if (isValueReadBack(stored) && isKeyReadBack(key)) {
                 PageRead.requireFit(key, stored);
-                return new Encoded<>(stored, readBack);
+                return stored;
             }
         } catch (UnfitException e) {
             throw e;
@@ -292,16 +296,45 @@ public final class Layout<K, V> {
                 + " and let each record's constructor accept what its accessors return, and leave it unchanged");
     }
 
+    private Bytes withVersion(Object value) {
+        return Bytes.wrap(Codec.bytesOf(out -> {
+            out.writeRawBytes(version.unsafeArray());
+            values.write(value, out);
+        }));
+    }
+
+    private boolean isValueReadBack(Bytes stored) {
+        if (ofValues == Fidelity.EXACT) {
+            return true;
+        }
+        AtomicBoolean isAltered = new AtomicBoolean();
+        V read = decodeValue(stored, values, () -> isAltered.set(true));
+        return (ofValues == Fidelity.IF_READ && !isAltered.get())
+                || withVersion(read).equals(stored);
+    }
+
+    private boolean isKeyReadBack(Bytes key) {
+        if (ofKeys == Fidelity.EXACT) {
+            return true;
+        }
+        K read = decodeKey(key);
+        return ofKeys == Fidelity.IF_READ || encodeKey(read).equals(key);
+    }
+
     V decodeValue(Bytes stored) {
         return decodeValue(stored, values);
     }
 
-    @SuppressWarnings("unchecked") // The decoder was made for that type.
     V decodeValue(Bytes stored, Decoder<Object> decoder) {
+        return decodeValue(stored, decoder, () -> {});
+    }
+
+    @SuppressWarnings("unchecked") // The decoder was made for that type.
+    private V decodeValue(Bytes stored, Decoder<Object> decoder, Runnable onAltered) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(stored.unsafeArray());
             in.skipRawBytes(ObjectFormat.VERSION_BYTES);
-            return (V) decoder.read(new Codec.Source(in, false));
+            return (V) decoder.read(new Codec.Source(in, onAltered));
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException("this version cannot read a value of " + name, e);
         }

@@ -219,7 +219,7 @@ public final class Table<K, V> {
         }
         StateMap state = named(tables::writableState);
         Bytes at = named(() -> layout.encodeKey(key));
-        Layout.Encoded<V> encoded = named(() -> layout.encodeValue(at, value));
+        Bytes encoded = named(() -> layout.encodeValue(at, value));
         first.accept(at);
         store(state, at, encoded);
     }
@@ -229,20 +229,20 @@ public final class Table<K, V> {
         store(tables.writableState(), at, layout.encodeValue(at, value));
     }
 
-    private void store(StateMap state, Bytes at, Layout.Encoded<V> value) {
+    private void store(StateMap state, Bytes at, Bytes value) {
         EntryCounts counts = tables.counts(this);
         if (!counts.versions().contains(layout.version())) {
             tables.declare(layout);
         }
         Optional<Bytes> before = state.get(at);
-        withIndexes(at, before, Optional.of(value.readBack()), () -> {
-            state.put(at, value.stored());
+        withIndexes(at, before, Optional.of(value), () -> {
+            state.put(at, value);
             counts.count(before.map(Layout::versionOf), Optional.of(layout.version()));
         });
     }
 
     /** Writes nothing if an index refuses the change, so the service may catch that and go on. */
-    private void withIndexes(Bytes at, Optional<Bytes> before, Optional<V> after, Runnable write) {
+    private void withIndexes(Bytes at, Optional<Bytes> before, Optional<Bytes> after, Runnable write) {
         if (indexes.isEmpty()) {
             write.run();
             return;
@@ -250,8 +250,9 @@ public final class Table<K, V> {
         // An old row that cannot be read must not keep anybody from mending it during a backfill.
         boolean isNeeded = indexes.stream().anyMatch(index -> index.state().covers(at));
         Optional<V> old = isNeeded ? before.map(this::decode) : Optional.empty();
+        Optional<V> next = isNeeded ? after.map(layout::decodeValue) : Optional.empty();
         List<Runnable> writes = new ArrayList<>(List.of(write));
-        indexes.forEach(index -> writes.add(index.prepare(at, old, after)));
+        indexes.forEach(index -> writes.add(index.prepare(at, old, next)));
         tables.writeWhole(() -> writes.forEach(Runnable::run));
     }
 
