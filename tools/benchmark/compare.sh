@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The common half of compare-etcd, compare-cost and tpcc, which set the variables module, program and main.
+# The common half of breadth, compare-etcd, compare-cost and tpcc, which set the variables module, program and main.
 # Builds the benchmarks when they are missing or older than their sources, and runs the main class.
 jar="$module/target/benchmarks.jar"
 libraries=()

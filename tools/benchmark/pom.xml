@@ -51,6 +51,10 @@
       <artifactId>kv</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
     <!-- etcd's client. Its Netty is shaded, so the two systems' clients share neither a version nor compiled code. -->
     <dependency>
       <groupId>io.grpc</groupId>

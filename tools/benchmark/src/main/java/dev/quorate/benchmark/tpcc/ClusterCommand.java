@@ -3,6 +3,8 @@ package dev.quorate.benchmark.tpcc;
 import dev.quorate.benchmark.compare.CompareCommand;
 import dev.quorate.benchmark.compare.Member;
 import dev.quorate.benchmark.compare.Workspace;
+import dev.quorate.benchmark.postgres.PostgresOption;
+import dev.quorate.benchmark.postgres.PostgresServers;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
@@ -108,11 +110,8 @@ final class ClusterCommand implements Callable<Integer> {
                     "The maximum heap of a replica, and the shared buffers of a PostgreSQL server (default: ${DEFAULT-VALUE}).")
     private int heapMib;
 
-    @Option(
-            names = "--postgres",
-            paramLabel = "DIR",
-            description = "Where initdb and postgres are (default: the newest /usr/lib/postgresql/*/bin).")
-    private Optional<Path> postgresPrograms;
+    @Mixin
+    private PostgresOption postgresOption;
 
     @Option(names = "--no-postgres", description = "Measure only the replicas.")
     private boolean isAlone;
@@ -120,7 +119,8 @@ final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkOptions();
-        Optional<Path> programs = isAlone ? Optional.empty() : Optional.of(findPostgres());
+        Optional<Path> programs =
+                isAlone ? Optional.empty() : Optional.of(postgresOption.find(", or add --no-postgres"));
         String setting = String.format(
                 Locale.ROOT,
                 "%s, %d terminals. Cores: %d. Stores on %s.%nQuorate: %s, %d replicas.",
@@ -140,10 +140,9 @@ final class ClusterCommand implements Callable<Integer> {
                 cluster.awaitReady(client);
                 List<Database> databases = new ArrayList<>(List.of(new Replicas(cluster, client)));
                 if (programs.isPresent()) {
-                    Postgres postgres = new Postgres(workspace, programs.get());
+                    PostgresServers postgres = new PostgresServers(workspace, programs.get());
                     postgres.start(heapMib);
-                    postgres.load(scale, text -> progress.say("PostgreSQL: " + text));
-                    databases.add(postgres);
+                    databases.add(Postgres.load(postgres, scale, text -> progress.say("PostgreSQL: " + text)));
                     setting += " PostgreSQL " + postgres.version() + ": a primary and a synchronous standby.";
                 }
                 new Population(ObjectClient.of(OrderEntry.class, client), scale)
@@ -156,15 +155,6 @@ final class ClusterCommand implements Callable<Integer> {
             progress.end();
         }
         return 0;
-    }
-
-    private Path findPostgres() {
-        return postgresPrograms
-                .or(Postgres::installed)
-                .filter(Postgres::isIn)
-                .orElseThrow(
-                        () -> CliException.mistake("found no initdb and postgres: install Debian's package postgresql,"
-                                + " name their directory with --postgres, or add --no-postgres"));
     }
 
     private void checkOptions() {

@@ -1,6 +1,7 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.Quiet;
+import dev.quorate.benchmark.compare.Servers;
 import dev.quorate.operator.cli.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,14 +13,6 @@ import org.HdrHistogram.Histogram;
 
 /** Loads one or two databases in turns. No turn begins until the disk writes that the last one caused have ended. */
 final class Comparison implements AutoCloseable {
-    /** Flushes and compactions write many times as much, and idle servers far less. */
-    private static final long QUIET_BYTES_PER_SECOND = 1 << 20;
-
-    /** A replica begins a compaction up to four seconds after its last write. */
-    private static final int QUIET_SECONDS = 5;
-
-    private static final int MAX_SETTLING_SECONDS = 60;
-
     private static final int WRITTEN_FIELD = 6;
     private static final int SECTOR_BYTES = 512;
 
@@ -28,7 +21,11 @@ final class Comparison implements AutoCloseable {
         Histogram run(Terminals terminals) throws InterruptedException;
     }
 
-    private record Side(Database database, Terminals terminals) {}
+    private record Side(Database database, Terminals terminals) {
+        Servers servers() {
+            return database.servers();
+        }
+    }
 
     private final List<Side> sides;
     private final Scale scale;
@@ -49,16 +46,16 @@ final class Comparison implements AutoCloseable {
     List<String> measure(String name, Load warmup, Load turn) throws IOException, InterruptedException {
         hasSettled = true;
         for (Side side : sides) {
-            progress.say(name + ": warming up " + side.database().name());
+            progress.say(name + ": warming up " + side.servers().name());
             warmup.run(side.terminals());
         }
         for (Side side : sides) {
-            side.database().checkpoint();
+            side.servers().checkpoint();
         }
         settle();
         List<Tally> tallies = new ArrayList<>();
         for (Side side : sides) {
-            tallies.add(new Tally(side.database()));
+            tallies.add(new Tally(side.servers()));
         }
         for (int round = 1; round <= rounds; round++) {
             progress.say(name + ": round " + round + " of " + rounds);
@@ -69,8 +66,8 @@ final class Comparison implements AutoCloseable {
         }
         List<String> lines = Tally.table(name, tallies);
         if (!hasSettled) {
-            lines.add(name + ": a turn began although the servers were still writing after " + MAX_SETTLING_SECONDS
-                    + " s");
+            lines.add(
+                    name + ": a turn began although the servers were still writing after " + Quiet.MAX_SECONDS + " s");
         }
         return lines;
     }
@@ -81,7 +78,7 @@ final class Comparison implements AutoCloseable {
         Histogram latencies = load.run(side.terminals());
         tally.add(latencies, System.nanoTime() - began);
         if (isLast) {
-            side.database().checkpoint();
+            side.servers().checkpoint();
         }
         settle();
         tally.addWrites(syncDisks() - before);
@@ -107,31 +104,16 @@ final class Comparison implements AutoCloseable {
     }
 
     private void settle() throws IOException, InterruptedException {
-        int quietSeconds = 0;
-        for (int second = 0; second < MAX_SETTLING_SECONDS && quietSeconds < QUIET_SECONDS; second++) {
-            long before = bytesWritten();
-            Thread.sleep(1000);
-            quietSeconds = bytesWritten() - before < QUIET_BYTES_PER_SECOND ? quietSeconds + 1 : 0;
-        }
-        hasSettled &= quietSeconds == QUIET_SECONDS;
-    }
-
-    private long bytesWritten() throws IOException {
-        long bytes = 0;
-        for (Side side : sides) {
-            for (Member member : side.database().members()) {
-                bytes += member.bytesWritten();
-            }
-        }
-        return bytes;
+        hasSettled &= Quiet.LASTING.await(sides.stream().map(Side::servers).toList());
     }
 
     void requireConsistency() {
         for (Side side : sides) {
             Database database = side.database();
-            progress.say("checking the consistency conditions in " + database.name());
+            progress.say(
+                    "checking the consistency conditions in " + side.servers().name());
             Consistency.require(
-                    database.name(),
+                    side.servers().name(),
                     database.tables(),
                     scale.initialOrders() + side.terminals().placedOrders());
         }

@@ -1,22 +1,21 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.ReplicaServers;
+import dev.quorate.benchmark.compare.Servers;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.CallKey;
 import dev.quorate.core.receipt.Receipt;
 import dev.quorate.core.runtime.ClientView;
 import dev.quorate.objects.ObjectClient;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
-import java.io.IOException;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** The application on Quorate. All calls share one client. */
 record Replicas(LocalCluster cluster, BftClient client) implements Database {
     @Override
-    public String name() {
-        return "Quorate";
+    public Servers servers() {
+        return new ReplicaServers(cluster);
     }
 
     @Override
@@ -46,16 +45,5 @@ record Replicas(LocalCluster cluster, BftClient client) implements Database {
     @Override
     public Tables tables() {
         return new Tables.Replicated(client);
-    }
-
-    @Override
-    public List<Member> members() throws IOException {
-        cluster.requireAlive();
-        return cluster.all().stream().map(replica -> Member.of(replica.pid())).toList();
-    }
-
-    @Override
-    public Member.Usage usageOf(Member member) throws IOException {
-        return member.usage();
     }
 }

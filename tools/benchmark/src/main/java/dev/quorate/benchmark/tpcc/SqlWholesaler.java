@@ -1,5 +1,6 @@
 package dev.quorate.benchmark.tpcc;
 
+import dev.quorate.benchmark.postgres.PostgresServers;
 import dev.quorate.benchmark.tpcc.Rows.Customer;
 import dev.quorate.benchmark.tpcc.Rows.CustomerId;
 import dev.quorate.benchmark.tpcc.Rows.District;
@@ -132,7 +133,7 @@ final class SqlWholesaler implements OrderEntry, Tables {
         try {
             return work.on(connection);
         } catch (SQLException | IOException e) {
-            throw Postgres.failure(e);
+            throw PostgresServers.failure(e);
         } finally {
             idle.push(connection);
             turns.release();

@@ -2,6 +2,7 @@ package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.benchmark.compare.Member;
 import dev.quorate.benchmark.compare.Ratio;
+import dev.quorate.benchmark.compare.Servers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,22 +28,22 @@ final class Tally {
 
     private record Start(Member member, Member.Usage usage) {}
 
-    private final Database database;
+    private final Servers servers;
     private final List<Start> starts = new ArrayList<>();
     private final List<Turn> turns = new ArrayList<>();
     private long bytesWritten;
     private long residentBytes;
 
-    Tally(Database database) throws IOException {
-        this.database = database;
-        for (Member member : database.members()) {
-            starts.add(new Start(member, database.usageOf(member)));
+    Tally(Servers servers) throws IOException {
+        this.servers = servers;
+        for (Member member : servers.members()) {
+            starts.add(new Start(member, servers.usageOf(member)));
         }
     }
 
     void add(Histogram latencies, long nanos) throws IOException {
         turns.add(new Turn(latencies, nanos));
-        for (Member member : database.members()) {
+        for (Member member : servers.members()) {
             residentBytes = Math.max(residentBytes, member.residentBytes());
         }
     }
@@ -58,7 +59,7 @@ final class Tally {
         for (Tally tally : tallies) {
             double[] own = tally.figures();
             figures.add(own);
-            lines.add(line(load, tally.database.name(), column -> own[column], false));
+            lines.add(line(load, tally.servers.name(), column -> own[column], false));
         }
         if (tallies.size() == 2) {
             lines.add(line(load, "ratio", column -> figures.get(0)[column] / figures.get(1)[column], true));
@@ -89,7 +90,7 @@ final class Tally {
         turns.forEach(turn -> all.add(turn.latencies()));
         LongSummaryStatistics cpuNanos = new LongSummaryStatistics();
         for (Start start : starts) {
-            cpuNanos.accept(database.usageOf(start.member()).nanosSince(start.usage()));
+            cpuNanos.accept(servers.usageOf(start.member()).nanosSince(start.usage()));
         }
         double count = (double) all.getTotalCount();
         return new double[] {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.benchmark.compare.Workspace;
+import dev.quorate.benchmark.postgres.PostgresServers;
 import dev.quorate.benchmark.tpcc.Rows.Customer;
 import dev.quorate.benchmark.tpcc.Rows.District;
 import dev.quorate.benchmark.tpcc.Rows.DistrictId;
@@ -34,7 +35,7 @@ class PostgresTest {
 
     @BeforeEach
     void needsPostgres() throws IOException {
-        assumeTrue(Postgres.installed().isPresent(), "postgresql is not installed");
+        assumeTrue(PostgresServers.installed().isPresent(), "postgresql is not installed");
         // Under root, the servers run as another user.
         Files.setPosixFilePermissions(stores, PosixFilePermissions.fromString("rwx--x--x"));
     }
@@ -46,9 +47,10 @@ class PostgresTest {
         OrderEntry ours = ObjectClient.of(OrderEntry.class, client);
         new Population(ours, scale).load(progress -> {});
         try (Workspace workspace = new Workspace("tpcc-")) {
-            Postgres postgres = new Postgres(workspace, Postgres.installed().orElseThrow());
-            postgres.start(32);
-            postgres.load(scale, progress -> {});
+            PostgresServers servers =
+                    new PostgresServers(workspace, PostgresServers.installed().orElseThrow());
+            servers.start(32);
+            Postgres postgres = Postgres.load(servers, scale, progress -> {});
             for (OrderEntry database : List.of(ours, postgres.calls())) {
                 Terminal terminal = new Terminal(database, scale, 1);
                 for (int i = 0; i < 1000; i++) {
