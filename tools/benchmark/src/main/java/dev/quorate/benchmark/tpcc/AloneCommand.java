@@ -25,9 +25,9 @@ import picocli.CommandLine.Spec;
         name = "alone",
         sortOptions = false,
         description =
-                "Measure the CPU time of each transaction on the service's thread, with the journal and RocksDB but without consensus. Takes about a minute.")
+                "Measure the CPU time of each transaction on the service's thread, with idempotency keys, the journal and RocksDB but without consensus. Takes about a minute.")
 final class AloneCommand implements Callable<Integer> {
-    /** Longer than the journal keeps its entries. */
+    /** Longer than the journal keeps its entries, and the service the outcomes of calls. */
     private static final Duration IDLE = Duration.ofDays(31);
 
     /** The load runs in the version before, so that the journal holds only transactions. */
@@ -61,9 +61,9 @@ final class AloneCommand implements Callable<Integer> {
         ObjectService service = Wholesaler.service(JOURNAL_SINCE);
         try (Scratch scratch = Scratch.temporary("tpcc-");
                 LoneReplica replica = new LoneReplica(service, scratch.path().resolve("map"))) {
-            OrderEntry database = ObjectClient.of(OrderEntry.class, replica);
-            new Population(database, scale).load(progress::say);
+            new Population(ObjectClient.of(OrderEntry.class, replica), scale).load(progress::say);
             replica.setServiceVersion(JOURNAL_SINCE);
+            OrderEntry database = ObjectClient.of(OrderEntry.class, new KeyedClient(replica, replica));
             Terminal terminal = new Terminal(database, scale, 1);
             progress.say("warming up");
             run(terminal, replica, transactions);

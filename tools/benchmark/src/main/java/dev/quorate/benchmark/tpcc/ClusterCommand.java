@@ -2,6 +2,7 @@ package dev.quorate.benchmark.tpcc;
 
 import dev.quorate.benchmark.compare.CompareCommand;
 import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.ReplicaServers;
 import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.benchmark.postgres.PostgresOption;
 import dev.quorate.benchmark.postgres.PostgresServers;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "cluster",
         sortOptions = false,
         description = {
-            "Compare the rate, the latency and the costs of real replicas with PostgreSQL's, with idempotency keys and a journal. Takes about 15 minutes.",
+            "Compare the rate, the latency and the costs of real replicas with PostgreSQL's, with idempotency keys, indexes, fast reads and a journal. Takes about 15 minutes.",
             "Starts the smallest cluster that tolerates a fault, and PostgreSQL with a synchronous standby, on 127.0.0.1, with synced stores in TMPDIR. Needs Linux."
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -136,9 +137,11 @@ final class ClusterCommand implements Callable<Integer> {
             progress.say("starting the replicas");
             cluster.setProgram(TpccReplica.class.getName(), List.of());
             cluster.start();
-            try (BftClient client = cluster.folder().files().connect(0)) {
+            try (BftClient client = cluster.folder().files().connect(0);
+                    BftClient reader = cluster.folder().files().connect(0)) {
                 cluster.awaitReady(client);
-                List<Database> databases = new ArrayList<>(List.of(new Replicas(cluster, client)));
+                List<Database> databases =
+                        new ArrayList<>(List.of(new Replicas(new ReplicaServers(cluster), client, reader)));
                 if (programs.isPresent()) {
                     PostgresServers postgres = new PostgresServers(workspace, programs.get());
                     postgres.start(heapMib);

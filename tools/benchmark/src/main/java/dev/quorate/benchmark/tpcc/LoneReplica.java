@@ -30,7 +30,9 @@ import java.util.concurrent.CompletableFuture;
 /** One replica's service, map and RocksDB without consensus. It runs each call on the caller's thread, and meters it. */
 final class LoneReplica implements BftClient {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private static final CallRules RULES = CallRules.newest();
+    private static final CallRules RULES = new CallRules(
+            CallRules.newest().level(),
+            CallRules.newest().limits().with(Limit.KEYED_CALL_MIB, Limit.KEYED_CALL_MIB.max()));
     private static final ClientId CLIENT = new ClientId(0);
     private static final int CALLS_IN_A_BATCH = 8;
 
