@@ -2,6 +2,7 @@ package dev.quorate.benchmark.breadth;
 
 import dev.quorate.benchmark.compare.CompareCommand;
 import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.SyncTracer;
 import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.benchmark.postgres.PostgresOption;
 import dev.quorate.benchmark.postgres.PostgresServers;
@@ -125,13 +126,13 @@ public final class BreadthCommand implements Callable<Integer> {
             progress.say("starting the servers");
             cluster.setProgram(ShelfProgram.class.getName(), List.of());
             cluster.start();
-            PostgresServers postgres = new PostgresServers(workspace, programs);
-            postgres.start(heapMib);
+            PostgresServers postgres = new PostgresServers(workspace, programs, true);
+            postgres.start(heapMib, SyncTracer.OFF);
             try (BftClient client = cluster.folder().files().connect(0);
                     QuorateSide quorate = new QuorateSide(cluster, client)) {
                 cluster.awaitReady(client);
                 progress.end();
-                printSetting(fileSystem, postgres.version());
+                printSetting(fileSystem, postgres.describe());
                 survey(parts, new Rounds(quorate, PostgresSide.create(postgres), rounds, warmup, turn, progress));
             }
         } finally {
@@ -156,18 +157,18 @@ public final class BreadthCommand implements Callable<Integer> {
         return LocalCluster.Plan.of(Protocol.PBFT, REPLICAS, 1, options);
     }
 
-    private void printSetting(String fileSystem, String postgresVersion) {
+    private void printSetting(String fileSystem, String postgres) {
         spec.commandLine()
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "%,d rows. Heap: %d MiB. Cores: %d. Stores on %s.%nQuorate: PBFT, %d replicas. PostgreSQL %s: a primary and a synchronous standby.%n%n%s%n",
+                        "%,d rows. Heap: %d MiB. Cores: %d. Stores on %s.%nQuorate: PBFT, %d replicas. %s%n%n%s%n",
                         rows,
                         heapMib,
                         Runtime.getRuntime().availableProcessors(),
                         fileSystem,
                         REPLICAS,
-                        postgresVersion,
+                        postgres,
                         Result.HEADING);
     }
 

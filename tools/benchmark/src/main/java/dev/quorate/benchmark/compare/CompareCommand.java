@@ -231,9 +231,7 @@ public final class CompareCommand implements Callable<Integer> {
     /** Throws if anything is missing. Returns a description of the setting. */
     private String checkMachine(SyncTracer tracer) throws IOException, InterruptedException {
         Member.requireLinux();
-        if (tracer.isOn()) {
-            version("strace", "strace");
-        }
+        tracer.requireProgram();
         String fileSystem = fileSystemOfStores();
         return String.format(
                 Locale.ROOT,

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Counts and delays the syncs of a process with strace. That works alike for Java, and for Go, which bypasses the C library. */
-record SyncTracer(boolean isOn, int delayMillis) {
-    static final SyncTracer OFF = new SyncTracer(false, 0);
+/** Counts and delays the syncs of a process and its children with strace. That works alike for Java, and for Go, which bypasses the C library. */
+public record SyncTracer(boolean isOn, int delayMillis) {
+    public static final SyncTracer OFF = new SyncTracer(false, 0);
 
     private static final String SYNCS = "fsync,fdatasync,msync";
 
@@ -18,6 +18,18 @@ record SyncTracer(boolean isOn, int delayMillis) {
      * slow down all threads that never sync.
      */
     private static final String THREAD_STARTS = "set_robust_list,sigaltstack";
+
+    /** Throws if this needs strace, and there is none. */
+    public void requireProgram() throws InterruptedException {
+        if (isOn) {
+            CompareCommand.version("strace", "strace");
+        }
+    }
+
+    /** Like {@link #prefix(Path)}, for syncs that are only delayed. */
+    public List<String> prefix() {
+        return prefix(Path.of("/dev/null"));
+    }
 
     /** The words before a command. With -D, the command keeps the process id, and strace ends with it. */
     List<String> prefix(Path trace) {

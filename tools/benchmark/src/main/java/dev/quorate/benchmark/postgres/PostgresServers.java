@@ -2,6 +2,7 @@ package dev.quorate.benchmark.postgres;
 
 import dev.quorate.benchmark.compare.Member;
 import dev.quorate.benchmark.compare.Servers;
+import dev.quorate.benchmark.compare.SyncTracer;
 import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Seconds;
@@ -25,7 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A primary and a synchronous standby of PostgreSQL, on loopback with a random password. They end with their workspace. */
+/** A primary of PostgreSQL and usually a synchronous standby, on loopback with a random password. They end with their workspace. */
 public final class PostgresServers implements Servers {
     private static final List<String> SERVERS = List.of("primary", "standby");
     private static final int PRIMARY = 0;
@@ -37,13 +38,15 @@ public final class PostgresServers implements Servers {
     private final Path programs;
     private final Path folder;
     private final boolean isRoot;
+    private final boolean hasStandby;
     private final String password = UUID.randomUUID().toString();
     private final List<Integer> ports = FreePorts.find(SERVERS.size());
     private final List<Process> servers = new ArrayList<>();
 
     /** @param programs the directory of initdb and postgres */
-    public PostgresServers(Workspace workspace, Path programs) throws IOException {
+    public PostgresServers(Workspace workspace, Path programs, boolean hasStandby) throws IOException {
         this.workspace = workspace;
+        this.hasStandby = hasStandby;
         this.programs = programs.toAbsolutePath();
         this.folder = workspace.newFolder();
         this.isRoot = Files.getAttribute(folder, "unix:uid").equals(0);
@@ -64,10 +67,12 @@ public final class PostgresServers implements Servers {
         return Files.isExecutable(programs.resolve("initdb")) && Files.isExecutable(programs.resolve("postgres"));
     }
 
-    public void start(int bufferMib) throws IOException, InterruptedException {
+    public void start(int bufferMib, SyncTracer tracer) throws IOException, InterruptedException {
         createDirectories(bufferMib);
-        for (int server = 0; server < SERVERS.size(); server++) {
-            String[] command = command(programs + "/postgres", "-D", SERVERS.get(server), "-p", "" + ports.get(server));
+        for (int server = PRIMARY; server <= (hasStandby ? STANDBY : PRIMARY); server++) {
+            List<String> command = new ArrayList<>(tracer.prefix());
+            command.addAll(
+                    List.of(command(programs + "/postgres", "-D", SERVERS.get(server), "-p", "" + ports.get(server))));
             // SIGQUIT ends a server at once, like SIGKILL, but lets it free its shared memory.
             servers.add(workspace.startServer(
                     new ProcessBuilder(command)
@@ -76,7 +81,9 @@ public final class PostgresServers implements Servers {
                     "QUIT"));
             await(server, "select", "did not start");
         }
-        awaitStandby();
+        if (hasStandby) {
+            awaitStandby();
+        }
     }
 
     private void createDirectories(int bufferMib) throws IOException, InterruptedException {
@@ -97,8 +104,10 @@ public final class PostgresServers implements Servers {
                 folder,
                 command(programs + "/initdb", "-Dprimary", "-Upostgres", "-Ascram-sha-256", "--pwfile=password", "-N"));
         Files.writeString(folder.resolve("primary/postgresql.conf"), settings(bufferMib), StandardOpenOption.APPEND);
-        workspace.run(folder, command("cp", "-a", "primary", "standby"));
-        workspace.run(folder, command("touch", "standby/standby.signal"));
+        if (hasStandby) {
+            workspace.run(folder, command("cp", "-a", "primary", "standby"));
+            workspace.run(folder, command("touch", "standby/standby.signal"));
+        }
     }
 
     private String settings(int bufferMib) {
@@ -106,7 +115,7 @@ public final class PostgresServers implements Servers {
             listen_addresses = '127.0.0.1'
             unix_socket_directories = ''
             shared_buffers = %sMB
-            synchronous_standby_names = '*'
+            synchronous_standby_names = '%s'
             primary_conninfo = 'host=127.0.0.1 port=%s user=postgres password=%s'
             # The benchmark asks for checkpoints, and the log reuses its files.
             checkpoint_timeout = 1d
@@ -115,7 +124,7 @@ public final class PostgresServers implements Servers {
             # Otherwise the plans that were made for an empty table scan it until it is analysed again.
             enable_seqscan = off
             jit = off
-            """.formatted(bufferMib, ports.get(PRIMARY), password);
+            """.formatted(bufferMib, hasStandby ? "*" : "", ports.get(PRIMARY), password);
     }
 
     /** Drops the environment, which could name the files or the address of a real database, and the rights of root. */
@@ -127,8 +136,10 @@ public final class PostgresServers implements Servers {
     @Override
     public void checkpoint() throws IOException, InterruptedException {
         execute(PRIMARY, "checkpoint");
-        awaitStandby();
-        execute(STANDBY, "checkpoint");
+        if (hasStandby) {
+            awaitStandby();
+            execute(STANDBY, "checkpoint");
+        }
     }
 
     private void awaitStandby() throws IOException, InterruptedException {
@@ -204,8 +215,11 @@ public final class PostgresServers implements Servers {
         return folder.resolveSibling(SERVERS.get(server) + ".log");
     }
 
-    public String version() throws IOException {
-        return Files.readString(folder.resolve("primary/PG_VERSION")).strip();
+    /** Its version and servers, as a sentence. */
+    public String describe() throws IOException {
+        return "PostgreSQL "
+                + Files.readString(folder.resolve("primary/PG_VERSION")).strip()
+                + (hasStandby ? ": a primary and a synchronous standby." : ": one server.");
     }
 
     @Override

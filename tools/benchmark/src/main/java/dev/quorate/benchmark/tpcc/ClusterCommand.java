@@ -3,10 +3,12 @@ package dev.quorate.benchmark.tpcc;
 import dev.quorate.benchmark.compare.CompareCommand;
 import dev.quorate.benchmark.compare.Member;
 import dev.quorate.benchmark.compare.ReplicaServers;
+import dev.quorate.benchmark.compare.SyncTracer;
 import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.benchmark.postgres.PostgresOption;
 import dev.quorate.benchmark.postgres.PostgresServers;
 import dev.quorate.core.BftClient;
+import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.Limit;
 import dev.quorate.core.Protocol;
 import dev.quorate.objects.ObjectClient;
@@ -111,6 +113,18 @@ final class ClusterCommand implements Callable<Integer> {
                     "The maximum heap of a replica, and the shared buffers of a PostgreSQL server (default: ${DEFAULT-VALUE}).")
     private int heapMib;
 
+    @Option(
+            names = "--sync-delay",
+            paramLabel = "MILLIS",
+            description =
+                    "Add this many milliseconds to each sync of both systems' servers, as on a cloud disk. Needs strace.")
+    private int syncDelayMillis;
+
+    @Option(
+            names = "--single",
+            description = "Compare one replica with PostgreSQL without a standby. Neither tolerates a fault.")
+    private boolean isSingle;
+
     @Mixin
     private PostgresOption postgresOption;
 
@@ -122,31 +136,27 @@ final class ClusterCommand implements Callable<Integer> {
         checkOptions();
         Optional<Path> programs =
                 isAlone ? Optional.empty() : Optional.of(postgresOption.find(", or add --no-postgres"));
-        String setting = String.format(
-                Locale.ROOT,
-                "%s, %d terminals. Cores: %d. Stores on %s.%nQuorate: %s, %d replicas.",
-                scale,
-                terminalCount,
-                Runtime.getRuntime().availableProcessors(),
-                CompareCommand.fileSystemOfStores(),
-                protocol,
-                ProtocolName.smallestCluster(protocol));
+        SyncTracer tracer = new SyncTracer(syncDelayMillis > 0, syncDelayMillis);
+        tracer.requireProgram();
+        String setting = setting();
         Progress progress = new Progress(spec);
         try (Workspace workspace = new Workspace("tpcc-");
                 LocalCluster cluster = LocalCluster.create("tpcc-", plan())) {
             progress.say("starting the replicas");
             cluster.setProgram(TpccReplica.class.getName(), List.of());
-            cluster.start();
+            for (ReplicaInfo replica : cluster.config().replicas()) {
+                cluster.start(replica.id(), cluster.folder(), tracer.prefix());
+            }
             try (BftClient client = cluster.folder().files().connect(0);
                     BftClient reader = cluster.folder().files().connect(0)) {
                 cluster.awaitReady(client);
                 List<Database> databases =
                         new ArrayList<>(List.of(new Replicas(new ReplicaServers(cluster), client, reader)));
                 if (programs.isPresent()) {
-                    PostgresServers postgres = new PostgresServers(workspace, programs.get());
-                    postgres.start(heapMib);
+                    PostgresServers postgres = new PostgresServers(workspace, programs.get(), !isSingle);
+                    postgres.start(heapMib, tracer);
                     databases.add(Postgres.load(postgres, scale, text -> progress.say("PostgreSQL: " + text)));
-                    setting += " PostgreSQL " + postgres.version() + ": a primary and a synchronous standby.";
+                    setting += " " + postgres.describe();
                 }
                 new Population(ObjectClient.of(OrderEntry.class, client), scale)
                         .load(text -> progress.say("Quorate: " + text));
@@ -160,12 +170,30 @@ final class ClusterCommand implements Callable<Integer> {
         return 0;
     }
 
+    private String setting() throws IOException {
+        return String.format(
+                Locale.ROOT,
+                "%s, %d terminals. Cores: %d. Stores on %s.%s%nQuorate: %s, %s.",
+                scale,
+                terminalCount,
+                Runtime.getRuntime().availableProcessors(),
+                CompareCommand.fileSystemOfStores(),
+                syncDelayMillis > 0 ? " Each sync takes " + syncDelayMillis + " ms more." : "",
+                protocol,
+                isSingle ? "one replica" : replicas() + " replicas");
+    }
+
+    private int replicas() {
+        return isSingle ? 1 : ProtocolName.smallestCluster(protocol);
+    }
+
     private void checkOptions() {
         scale.check();
         CliException.requireRange("--terminals", terminalCount, 1, 1024);
         CliException.requireRange("--heap", heapMib, 256, 65_536);
         CliException.requireRange("--rounds", rounds, 1, 100);
         CliException.requireRange("--transactions", transactions, rounds, 100_000_000);
+        CliException.requireRange("--sync-delay", syncDelayMillis, 0, 100);
         rates.forEach(rate -> CliException.requireRange("--rate", rate, 1, 100_000));
         if (length.isZero()) {
             throw CliException.mistake("--seconds must be greater than 0");
@@ -177,7 +205,7 @@ final class ClusterCommand implements Callable<Integer> {
     private LocalCluster.Plan plan() {
         List<String> options = new ArrayList<>(ReplicaProcess.FULL_SPEED);
         options.add("-Xmx" + heapMib + "m");
-        LocalCluster.Plan usual = LocalCluster.Plan.of(protocol, ProtocolName.smallestCluster(protocol), 1, options);
+        LocalCluster.Plan usual = LocalCluster.Plan.of(protocol, replicas(), 1, options);
         return usual.with(usual.choices()
                 .limits()
                 .with(Limit.CLIENT_TIMEOUT, 60_000)

@@ -63,6 +63,9 @@ final class Comparison implements AutoCloseable {
                 int index = (round + place) % sides.size();
                 takeTurn(sides.get(index), turn, tallies.get(index), round == rounds);
             }
+            for (Tally tally : tallies) {
+                tally.endRound();
+            }
         }
         List<String> lines = Tally.table(name, tallies);
         if (!hasSettled) {

@@ -1,15 +1,15 @@
 package dev.quorate.benchmark.tpcc;
 
-import dev.quorate.benchmark.compare.Member;
+import dev.quorate.benchmark.compare.Meter;
 import dev.quorate.benchmark.compare.Ratio;
 import dev.quorate.benchmark.compare.Servers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -26,26 +26,24 @@ final class Tally {
 
     private record Turn(Histogram latencies, long nanos) {}
 
-    private record Start(Member member, Member.Usage usage) {}
-
     private final Servers servers;
-    private final List<Start> starts = new ArrayList<>();
+    private final Meter meter;
     private final List<Turn> turns = new ArrayList<>();
     private long bytesWritten;
-    private long residentBytes;
 
     Tally(Servers servers) throws IOException {
         this.servers = servers;
-        for (Member member : servers.members()) {
-            starts.add(new Start(member, servers.usageOf(member)));
-        }
+        this.meter = new Meter(servers);
     }
 
     void add(Histogram latencies, long nanos) throws IOException {
         turns.add(new Turn(latencies, nanos));
-        for (Member member : servers.members()) {
-            residentBytes = Math.max(residentBytes, member.residentBytes());
-        }
+        meter.sampleMemory();
+    }
+
+    /** After the turns of all databases. */
+    void endRound() throws IOException {
+        meter.endRound();
     }
 
     void addWrites(long bytes) {
@@ -65,6 +63,7 @@ final class Tally {
             lines.add(line(load, "ratio", column -> figures.get(0)[column] / figures.get(1)[column], true));
             lines.add(String.format(LABELS, load, "by turns")
                     + "   rate " + ratio(tallies, turn -> turn.latencies().getTotalCount() / (double) turn.nanos())
+                    + ", CPU " + cpuRatio(tallies)
                     + ", p50 " + ratio(tallies, turn -> turn.latencies().getValueAtPercentile(50))
                     + ", p99 " + ratio(tallies, turn -> turn.latencies().getValueAtPercentile(99)));
         }
@@ -73,6 +72,20 @@ final class Tally {
 
     private static String ratio(List<Tally> both, ToDoubleFunction<Turn> figure) {
         return Ratio.of(both.get(0).turns, both.get(1).turns, figure).show(2);
+    }
+
+    private static String cpuRatio(List<Tally> both) {
+        return Ratio.of(both.get(0).cpuByRound(), both.get(1).cpuByRound(), Double::doubleValue)
+                .show(2);
+    }
+
+    /** The busiest server's CPU nanoseconds per transaction, in each round. */
+    private List<Double> cpuByRound() {
+        List<Long> nanos = meter.nanosOfBusiest();
+        return IntStream.range(0, turns.size())
+                .mapToObj(round ->
+                        nanos.get(round) / (double) turns.get(round).latencies().getTotalCount())
+                .toList();
     }
 
     private static String line(String load, String system, IntToDoubleFunction figures, boolean isRatio) {
@@ -88,20 +101,16 @@ final class Tally {
     private double[] figures() throws IOException {
         Histogram all = new Histogram(3);
         turns.forEach(turn -> all.add(turn.latencies()));
-        LongSummaryStatistics cpuNanos = new LongSummaryStatistics();
-        for (Start start : starts) {
-            cpuNanos.accept(servers.usageOf(start.member()).nanosSince(start.usage()));
-        }
         double count = (double) all.getTotalCount();
         return new double[] {
             count * 1e9 / turns.stream().mapToDouble(Turn::nanos).sum(),
             all.getValueAtPercentile(50) / 1e6,
             all.getValueAtPercentile(99) / 1e6,
             all.getValueAtPercentile(99.9) / 1e6,
-            cpuNanos.getMax() / 1e3 / count,
-            cpuNanos.getSum() / 1e3 / count,
-            bytesWritten / 1e3 / count / starts.size(),
-            residentBytes / (double) (1 << 20)
+            meter.nanosOfBusiest().stream().mapToLong(Long::longValue).sum() / 1e3 / count,
+            meter.nanosOfAll() / 1e3 / count,
+            bytesWritten / 1e3 / count / servers.members().size(),
+            meter.residentMib()
         };
     }
 }

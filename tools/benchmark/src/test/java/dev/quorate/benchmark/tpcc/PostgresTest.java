@@ -3,6 +3,7 @@ package dev.quorate.benchmark.tpcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.benchmark.compare.SyncTracer;
 import dev.quorate.benchmark.compare.Workspace;
 import dev.quorate.benchmark.postgres.PostgresServers;
 import dev.quorate.benchmark.tpcc.Rows.Customer;
@@ -23,6 +24,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +51,8 @@ class PostgresTest {
         new Population(ours, scale).load(progress -> {});
         try (Workspace workspace = new Workspace("tpcc-")) {
             PostgresServers servers =
-                    new PostgresServers(workspace, PostgresServers.installed().orElseThrow());
-            servers.start(32);
+                    new PostgresServers(workspace, PostgresServers.installed().orElseThrow(), true);
+            servers.start(32, SyncTracer.OFF);
             Postgres postgres = Postgres.load(servers, scale, progress -> {});
             for (OrderEntry database : List.of(ours, postgres.calls())) {
                 Terminal terminal = new Terminal(database, scale, 1);
@@ -81,20 +84,43 @@ class PostgresTest {
 
     @Test
     void eachLoadIsCompared() throws Exception {
-        Process process = start();
+        Process process = start("--protocol=minbft");
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(process.waitFor()).as(output).isZero();
         assertThat(output)
                 .containsPattern("flat out +PostgreSQL( +[0-9.]+){8}")
                 .containsPattern("10/s +ratio( +[0-9.]+){5}")
+                .containsPattern("by turns +rate [0-9.]+ \\+- \\?, CPU [0-9.]+ \\+- ")
                 .contains("conditions in PostgreSQL", TpccCommand.VERDICT);
+        assertThat(stores).isEmptyDirectory();
+    }
+
+    /** PostgreSQL syncs in child processes. No machine is fast enough to beat the delay. */
+    @Test
+    void singleServersWaitForTheirDelayedSyncs() throws Exception {
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(":", -1))
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "strace"))),
+                "strace is not installed");
+        Process process = start("--single", "--sync-delay=40");
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(process.waitFor()).as(output).isZero();
+        assertThat(output).contains("40 ms more", "one replica", "one server", TpccCommand.VERDICT);
+        assertThat(Pattern.compile("10/s +(Quorate|PostgreSQL) +\\d+ +([0-9.]+)")
+                        .matcher(output)
+                        .results()
+                        .map(row -> Double.valueOf(row.group(2))))
+                .as(output)
+                .hasSize(2)
+                .allMatch(medianMillis -> medianMillis >= 40);
         assertThat(stores).isEmptyDirectory();
     }
 
     @Test
     void anInterruptLeavesNeitherProcessesNorFiles() throws Exception {
-        Process process = start();
+        Process process = start("--protocol=minbft");
         assertThat(process.inputReader().lines().anyMatch(line -> line.contains("Quorate: loading")))
                 .isTrue();
         List<ProcessHandle> servers = process.children().toList();
@@ -106,11 +132,9 @@ class PostgresTest {
         assertThat(stores).isEmptyDirectory();
     }
 
-    private Process start() throws IOException {
+    private Process start(String... options) throws IOException {
         return Programs.java(
-                        TpccCommand.class,
-                        List.of("-Djava.io.tmpdir=" + stores),
-                        TpccCommandTest.smallCluster("--protocol=minbft"))
+                        TpccCommand.class, List.of("-Djava.io.tmpdir=" + stores), TpccCommandTest.smallCluster(options))
                 .redirectErrorStream(true)
                 .start();
     }
