@@ -11,6 +11,7 @@ import dev.quorate.simulator.node.World;
 import dev.quorate.simulator.node.client.Guest;
 import dev.quorate.simulator.node.client.SessionRun;
 import dev.quorate.simulator.node.client.SimClient;
+import dev.quorate.simulator.observation.Exemption;
 import dev.quorate.simulator.observation.Invariant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,14 +77,19 @@ final class AppProcess implements Guest, Waiter {
     }
 
     private void onThrown(Throwable thrown) {
-        if (!(thrown instanceof InvocationException e
-                && e.reason() == InvocationException.Reason.CLOSED
-                && client.isClosed())) {
+        if (!(thrown instanceof InvocationException e && isExplained(e.reason()))) {
             violated(
                     Invariant.SURVIVES_INPUT,
                     "gets " + thrown + " at "
                             + Stream.of(thrown.getStackTrace()).limit(6).toList());
         }
+    }
+
+    /** Renewals fill the client's queue while a call with a split result waits for its timeout of an hour. */
+    private boolean isExplained(InvocationException.Reason reason) {
+        return (reason == InvocationException.Reason.CLOSED && client.isClosed())
+                || (reason == InvocationException.Reason.OVERLOADED
+                        && world.coverage().judgements().runsWith(Exemption.SPLIT_RESULT) > 0);
     }
 
     void violated(Invariant invariant, String what) {
