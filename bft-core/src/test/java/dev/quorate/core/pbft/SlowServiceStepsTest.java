@@ -61,9 +61,17 @@ class SlowServiceStepsTest {
 
     /** One of the calls takes the longest time. */
     private List<Integer> execute(long millisPerCall, long longestMillis) {
+        return finish(commitNext(), millisPerCall, longestMillis);
+    }
+
+    private Batch commitNext() {
         Batch batch = proposed.get(executed++);
         primary.commits(executed, batch);
         assertThat(proposals()).isEmpty();
+        return batch;
+    }
+
+    private List<Integer> finish(Batch batch, long millisPerCall, long longestMillis) {
         int calls = batch.requests().size();
         ClientId client = batch.requests().get(0).client();
         long nanos =
@@ -186,6 +194,17 @@ class SlowServiceStepsTest {
 
         primary.afterTicks(10);
         assertThat(aheadOfCheapClient()).isEqualTo(65);
+    }
+
+    @Test
+    void aClientWaitsForQuickCallsToEndInsteadOfSplittingItsShare() {
+        send(1, 1);
+        aheadOfCheapClient();
+        assertThat(send(0, 20)).containsExactly(20);
+        Batch first = commitNext();
+
+        assertThat(send(0, 40)).isEmpty();
+        assertThat(finish(first, 0, 0)).containsExactly(33);
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -83,7 +84,7 @@ public final class CostCommand implements Callable<Integer> {
             paramLabel = "LOAD",
             split = ",",
             defaultValue = "1x1,1x64,64x1",
-            description = "Connections x writes in flight on each: any of ${DEFAULT-VALUE} (default: all).")
+            description = "Connections x writes in flight on each: 2x64, or any of the default: ${DEFAULT-VALUE}.")
     private List<String> loadNames;
 
     @Option(
@@ -123,8 +124,11 @@ public final class CostCommand implements Callable<Integer> {
         CliException.requireRange("--rounds", maxRounds, 3, MAX_ROUNDS);
         CliException.requireRange("--warmup-rounds", warmupRounds, 1, MAX_ROUNDS);
         // Fewest connections first, because clients stay connected and idle ones cost CPU time.
-        List<Load> loads = new ArrayList<>(Load.ALL);
-        loads.retainAll(loadNames.stream().map(Load::named).toList());
+        List<Load> loads = loadNames.stream()
+                .map(Load::named)
+                .distinct()
+                .sorted(Comparator.comparingInt(Load::connections).thenComparingInt(Load::underWay))
+                .toList();
         if (loads.isEmpty()) {
             throw CliException.mistake("--loads is empty: choose from " + Load.ALL);
         } else if (other.isEmpty()) {

@@ -151,6 +151,7 @@ public final class Pacing {
                 limits.get(Limit.MAX_BATCH_REQUESTS),
                 (int) Math.min(fullBytes, room),
                 (client, bytes) -> bytes > room
+                        || ahead.holdsBack(client, at)
                         || holdsBack(client, bytes)
                         || (isHalfUsed && checkpointPolicy.holdsBack(client, at)),
                 request -> ahead.tryAdd(at, request));
@@ -161,8 +162,7 @@ public final class Pacing {
     }
 
     private boolean holdsBack(ClientId client, long bytes) {
-        return ahead.holdsBack(client)
-                || blocking.holdsBack(client, bytes)
+        return blocking.holdsBack(client, bytes)
                 // The primary's vote for the open one would wait behind this one, and backups allow for only one.
                 || (monitor.takesLong(bytes) && monitor.takesLong(pipeline.blockingBytes()));
     }

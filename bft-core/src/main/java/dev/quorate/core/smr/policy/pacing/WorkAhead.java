@@ -103,12 +103,30 @@ final class WorkAhead {
         return (areUisScarce.getAsBoolean() ? SCARCE_LEADS * leadNanos : leadNanos / 2) + pipeline.bestNanos();
     }
 
-    boolean holdsBack(ClientId client) {
+    /** Whether the batch at this position may get no further call of the client. */
+    boolean holdsBack(ClientId client, SequenceNumber at) {
         int ahead = calls.getOrDefault(client, 0);
         return ahead >= times.callsAhead(client, leadNanos, readings.wallClockMillis())
-                || (ahead >= SHARED_CALLS + pipeline.bestMillis()
+                || ((ahead >= share() || isShareFreeSoon(client, ahead - callsAt(at, client)))
                         && hasNeighbours(client)
                         && !areUisScarce.getAsBoolean());
+    }
+
+    private long share() {
+        return SHARED_CALLS + pipeline.bestMillis();
+    }
+
+    /**
+     * Whether the service has half of the share, and will be done sooner than a batch is ordered. Without waiting for that, each batch
+     * would have only the other half, which costs {@code compare-cost --loads 2x64} much more CPU time.
+     */
+    private boolean isShareFreeSoon(ClientId client, int earlier) {
+        return pipeline.open() == 0 && earlier >= share() / 2 && earlier * times.nanos(client) < pipeline.bestNanos();
+    }
+
+    private int callsAt(SequenceNumber at, ClientId client) {
+        Position batch = positions.get(at);
+        return batch == null ? 0 : batch.calls.getOrDefault(client, 0);
     }
 
     private boolean hasNeighbours(ClientId client) {
