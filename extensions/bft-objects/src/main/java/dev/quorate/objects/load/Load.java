@@ -57,7 +57,7 @@ public final class Load {
     }
 
     /** Either an answer or a failure. */
-    private record Ended(Batch batch, Bytes answer, Throwable failure) {}
+    private record Ended(Batch batch, Bytes answer, Throwable failure, long atNanos) {}
 
     private final BftClient client;
     private final Settings settings;
@@ -197,7 +197,7 @@ public final class Load {
         batch.sentNanos = System.nanoTime();
         var _ = send(batch.serial, call)
                 .thenApply(Bytes::wrap)
-                .whenComplete((answer, failure) -> ended.add(new Ended(batch, answer, failure)));
+                .whenComplete((answer, failure) -> ended.add(new Ended(batch, answer, failure, System.nanoTime())));
         inFlight++;
     }
 
@@ -216,7 +216,7 @@ public final class Load {
         Batch batch = end.batch();
         Throwable failure = end.failure() instanceof CompletionException wrapped ? wrapped.getCause() : end.failure();
         if (failure == null) {
-            size.onAnswered(batch.count, System.nanoTime() - batch.sentNanos);
+            size.onAnswered(batch.count, end.atNanos() - batch.sentNanos);
             settle(batch, new CallKey.Outcome("", Instant.EPOCH, CallKey.Outcome.Kind.RETURNED, end.answer()));
         } else if (failure instanceof InvocationException e && isTransient(e)) {
             batch.isRepeated = true;
