@@ -39,7 +39,7 @@ final class Sink extends OutputStream {
 
     private void makeRoom(int length) {
         if (length > bytes.length - size) {
-            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, length), size + size / 2));
+            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, length), 2 * size));
         }
     }
 

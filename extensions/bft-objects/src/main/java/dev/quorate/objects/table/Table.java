@@ -187,10 +187,10 @@ public final class Table<K, V> {
     }
 
     V decode(Bytes stored) {
-        Bytes version = Layout.versionOf(stored);
-        if (version.equals(layout.version())) {
+        if (stored.startsWith(layout.version())) {
             return layout.decodeValue(stored);
         }
+        Bytes version = Layout.versionOf(stored);
         // Even if the decoder is known: the read counts against the call's budget, which must not depend on a cache.
         String declaration = tables.declaration(version);
         return layout.decodeValue(

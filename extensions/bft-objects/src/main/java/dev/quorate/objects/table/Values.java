@@ -50,6 +50,9 @@ public final class Values<K, V> {
 
     /** The declaration of the value must be known. */
     public V decode(Bytes stored) {
+        if (stored.startsWith(layout.version())) {
+            return layout.decodeValue(stored);
+        }
         return layout.decodeValue(
                 stored,
                 decoders.computeIfAbsent(
