@@ -96,4 +96,9 @@ record Converting(Codec<Object> codec, List<Converter> converters) implements Wr
     public Object read(Source in) throws IOException {
         return codec.read(in);
     }
+
+    @Override
+    public Fidelity fidelity() {
+        return codec.fidelity();
+    }
 }
