@@ -37,6 +37,9 @@ public final class MapStore implements Closeable {
         /** The rest of a replica needs most of this. So the map's share of a larger heap grows, up to twice its share of this one. */
         private static final long SMALLEST_HEAP_BYTES = 512 << 20;
 
+        /** A spill is one write. An engine copies that into one buffer, which may lie outside the heap and cannot exceed 2 GiB. */
+        private static final long MAX_UNWRITTEN_BYTES = 256 << 20;
+
         /** A share of this process's heap. */
         public static Memory ofHeap() {
             return of(Runtime.getRuntime().maxMemory());
@@ -44,7 +47,7 @@ public final class MapStore implements Closeable {
 
         static Memory of(long heapBytes) {
             long cacheBytes = (heapBytes + Math.max(0, heapBytes - SMALLEST_HEAP_BYTES)) / 8;
-            return new Memory(cacheBytes, cacheBytes / 4);
+            return new Memory(cacheBytes, Math.min(cacheBytes / 4, MAX_UNWRITTEN_BYTES));
         }
     }
 

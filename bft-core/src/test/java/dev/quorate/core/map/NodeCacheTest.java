@@ -99,6 +99,11 @@ class NodeCacheTest {
     }
 
     @Test
+    void aSpillFitsIntoOneWriteOnAnyHeap() {
+        assertThat(MapStore.Memory.of(64L << 30).unwrittenBytes()).isEqualTo(256 << 20);
+    }
+
+    @Test
     void leavesUseTheRoomThatInnerNodesLeaveAndGiveItBack() throws StoreException {
         NodeTable table = new NodeTable(new OpenEngine(), CAPACITY * 1000L);
         IntStream.range(0, CAPACITY).forEach(number -> table.remember(id(number), LEAF));
