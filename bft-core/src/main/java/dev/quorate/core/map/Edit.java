@@ -19,9 +19,6 @@ final class Edit {
 
     static final int MAX_CHILDREN = 32;
 
-    /** What a new entry takes on the heap beside its key and value. */
-    private static final int ENTRY_OVERHEAD_BYTES = 32;
-
     private final NodeSource source;
     private final SequenceNumber at;
     private final Budget budget;
@@ -116,7 +113,7 @@ final class Edit {
         int entryBytes = value.map(bytes -> key.length() + bytes.length()).orElse(0);
         addedEntries = (value.isPresent() ? 1 : 0) - (exists ? 1 : 0);
         addedBytes = (long) entryBytes - (exists ? leaf.entryBytes(floor) : 0);
-        changedBytes += entryBytes + ENTRY_OVERHEAD_BYTES;
+        changedBytes += entryBytes;
         return leaf.replace(exists ? floor : floor + 1, floor + 1, newEntry());
     }
 

@@ -25,8 +25,8 @@ import java.util.function.Function;
  * each entry    length (2) and bytes of the key; then length (4) and bytes of the value, or -1 (4) and a {@link NodeId}
  * </pre>
  *
- * Lookups work on the bytes as they are, so reading a node costs one pass over its lengths. A write copies no entry: the new node
- * refers to each where it lies, until the thread that stores it puts them together.
+ * Lookups work on the bytes as they are, so reading a node costs one pass over its lengths. A write does not copy its leaf: the new one
+ * shares the old bytes, and keeps a few added entries apart. The thread that stores it puts them together.
  */
 public final class Node {
     static final int VALUE = 0;
@@ -35,6 +35,10 @@ public final class Node {
     private static final int HEADER_BYTES = 1;
     private static final int LENGTHS_BYTES = Short.BYTES + Integer.BYTES;
     private static final int CHILD = -1;
+    private static final byte[] NOTHING = {};
+
+    /** Each write copies the added entries, so beyond this length it makes one array of the whole leaf. */
+    private static final int MAX_ADDED_BYTES = 1 << 10;
 
     /** The longest node holds the largest value. */
     public static final int MAX_BYTES =
@@ -46,29 +50,29 @@ public final class Node {
     private final int level;
     private final int length;
 
-    /** The encoding, but for the ids of {@link #changed} children. Null if the entries are scattered. */
+    /** The encoding of this node or of an earlier one, but for the ids of {@link #changed} children. */
     private final byte[] bytes;
 
-    /** The array that has each entry, if they are scattered. */
-    private final byte[][] scattered;
+    /** The entries that were written since, in that order. Some may have been replaced again. */
+    private final byte[] added;
 
-    /** Where each entry begins in its array. */
+    /** Where each entry begins, as if {@link #added} followed {@link #bytes}. */
     private final int[] starts;
 
     /** The children whose ids are not in their entries yet, by entry. Null if there are none, as in a node that was read. */
     private final Link[] changed;
 
-    private Node(int level, int length, byte[] bytes, byte[][] scattered, int[] starts, Link[] changed) {
+    private Node(int level, int length, byte[] bytes, byte[] added, int[] starts, Link[] changed) {
         this.level = level;
         this.length = length;
         this.bytes = bytes;
-        this.scattered = scattered;
+        this.added = added;
         this.starts = starts;
         this.changed = changed;
     }
 
     private Node(byte[] bytes, int[] starts, Link[] changed) {
-        this(bytes[0], bytes.length, bytes, null, starts, changed);
+        this(bytes[0], bytes.length, bytes, NOTHING, starts, changed);
     }
 
     /** Reads a node. Throws {@link IllegalArgumentException} if it has no entry, or if one does not fit. */
@@ -159,15 +163,24 @@ public final class Node {
     }
 
     private byte[] arrayOf(int entry) {
-        return bytes != null ? bytes : scattered[entry];
+        return starts[entry] < bytes.length ? bytes : added;
+    }
+
+    private int startOf(int entry) {
+        return starts[entry] < bytes.length ? starts[entry] : starts[entry] - bytes.length;
+    }
+
+    /** Whether {@link #bytes} has exactly its entries. */
+    private boolean isFlat() {
+        return added.length == 0 && length == bytes.length;
     }
 
     private int keyLength(int entry) {
-        return (char) CHAR.get(arrayOf(entry), starts[entry]);
+        return (char) CHAR.get(arrayOf(entry), startOf(entry));
     }
 
     private int payloadAt(int entry) {
-        return starts[entry] + LENGTHS_BYTES + keyLength(entry);
+        return startOf(entry) + LENGTHS_BYTES + keyLength(entry);
     }
 
     private int valueLength(int entry) {
@@ -179,7 +192,7 @@ public final class Node {
     }
 
     private int lengthOf(int entry) {
-        return endOf(entry) - starts[entry];
+        return endOf(entry) - startOf(entry);
     }
 
     private int lengthOf(int from, int to) {
@@ -192,7 +205,7 @@ public final class Node {
 
     /** Shares the node's memory. */
     Bytes key(int entry) {
-        return Bytes.wrap(arrayOf(entry), starts[entry] + Short.BYTES, keyLength(entry));
+        return Bytes.wrap(arrayOf(entry), startOf(entry) + Short.BYTES, keyLength(entry));
     }
 
     /** The last entry whose key is at most {@code key}; -1 if there is none. */
@@ -212,7 +225,7 @@ public final class Node {
     }
 
     private int compareKey(int entry, byte[] other) {
-        int from = starts[entry] + Short.BYTES;
+        int from = startOf(entry) + Short.BYTES;
         return Arrays.compareUnsigned(arrayOf(entry), from, from + keyLength(entry), other, 0, other.length);
     }
 
@@ -285,7 +298,7 @@ public final class Node {
     /** Whether an entry of this node equals one of {@code that}. Both have to be nodes that were read. */
     boolean hasSame(int entry, Node that, int thatEntry) {
         return Arrays.equals(
-                bytes, starts[entry], endOf(entry), that.bytes, that.starts[thatEntry], that.endOf(thatEntry));
+                bytes, startOf(entry), endOf(entry), that.bytes, that.startOf(thatEntry), that.endOf(thatEntry));
     }
 
     /** A copy of the value of a leaf's entry, wherever it lies. */
@@ -303,30 +316,40 @@ public final class Node {
 
     /** The node's bytes, with the ids that {@code ids} gives its changed children. */
     Bytes encode(Function<Link, NodeId> ids) {
-        if (bytes != null && changed == null) {
+        if (isFlat() && changed == null) {
             return Bytes.wrap(bytes);
         }
-        ByteBuffer out = ByteBuffer.allocate(length).put((byte) level);
-        for (int entry = 0; entry < count(); entry++) {
-            out.put(arrayOf(entry), starts[entry], lengthOf(entry));
-            if (changed != null && changed[entry] != null) {
-                ids.apply(changed[entry]).write(out.position(out.position() - NodeId.BYTES));
+        Node flat = slice(0, count());
+        ByteBuffer out = ByteBuffer.wrap(flat.bytes);
+        for (int entry = 0; changed != null && entry < count(); entry++) {
+            if (changed[entry] != null) {
+                ids.apply(changed[entry]).write(out.position(flat.payloadAt(entry)));
             }
         }
-        return Bytes.wrap(out.array());
+        return Bytes.wrap(flat.bytes);
     }
 
     // --- making other nodes
 
     /** A node in which the entries of {@code inserted} take the place of those from {@code from} up to {@code to}. */
     Node replace(int from, int to, Node inserted) {
-        Node result = sized(
-                count() - (to - from) + inserted.count(),
-                length - lengthOf(from, to) + inserted.length - HEADER_BYTES,
-                changed != null || inserted.changed != null);
-        result.refer(0, this, 0, from);
-        result.refer(from, inserted, 0, inserted.count());
-        result.refer(from + inserted.count(), this, to, count());
+        int count = count() - (to - from) + inserted.count();
+        int more = inserted.length - HEADER_BYTES;
+        int newLength = length - lengthOf(from, to) + more;
+        Link[] children = changed != null || inserted.changed != null ? new Link[count] : null;
+        if (level != LEAF || !inserted.isFlat() || added.length + more > MAX_ADDED_BYTES) {
+            Node result = flat(count, newLength, children);
+            int end = result.copy(0, HEADER_BYTES, this, 0, from);
+            end = result.copy(from, end, inserted, 0, inserted.count());
+            result.copy(from + inserted.count(), end, this, to, count());
+            return result;
+        }
+        Node result =
+                new Node(level, newLength, bytes, Arrays.copyOf(added, added.length + more), new int[count], children);
+        System.arraycopy(inserted.bytes, HEADER_BYTES, result.added, added.length, more);
+        result.refer(0, this, 0, from, 0);
+        result.refer(from, inserted, 0, inserted.count(), bytes.length + added.length - HEADER_BYTES);
+        result.refer(from + inserted.count(), this, to, count(), 0);
         return result;
     }
 
@@ -334,7 +357,7 @@ public final class Node {
     Node withChild(int entry, Link child) {
         Link[] children = changed == null ? new Link[count()] : changed.clone();
         children[entry] = child;
-        return new Node(level, length, bytes, scattered, starts, children);
+        return new Node(level, length, bytes, added, starts, children);
     }
 
     Node append(Node next) {
@@ -343,23 +366,41 @@ public final class Node {
 
     /** A node with the entries from {@code from} up to {@code to}. */
     Node slice(int from, int to) {
-        Node result = sized(to - from, HEADER_BYTES + lengthOf(from, to), changed != null);
-        result.refer(0, this, from, to);
+        int part = to - from == count() ? length : HEADER_BYTES + lengthOf(from, to);
+        Node result = flat(to - from, part, changed == null ? null : new Link[to - from]);
+        result.copy(0, HEADER_BYTES, this, from, to);
         return result;
     }
 
-    private Node sized(int count, int encodedLength, boolean hasChanged) {
-        return new Node(
-                level, encodedLength, null, new byte[count][], new int[count], hasChanged ? new Link[count] : null);
+    private Node flat(int count, int encodedLength, Link[] children) {
+        byte[] encoding = new byte[encodedLength];
+        encoding[0] = (byte) level;
+        return new Node(encoding, new int[count], children);
     }
 
-    /** Fills a part of a new node. */
-    private void refer(int at, Node source, int from, int to) {
-        System.arraycopy(source.starts, from, starts, at, to - from);
-        if (source.bytes != null) {
-            Arrays.fill(scattered, at, at + to - from, source.bytes);
-        } else {
-            System.arraycopy(source.scattered, from, scattered, at, to - from);
+    /** Fills a part of a new flat node, from the entry {@code at} and that offset on. Returns the offset of the next entry. */
+    private int copy(int at, int offset, Node source, int from, int to) {
+        int end = offset;
+        for (int first = from, last = from; first < to; first = last) {
+            do {
+                last++;
+            } while (last < to && source.adjoinsPrevious(last));
+            int run = source.endOf(last - 1) - source.startOf(first);
+            System.arraycopy(source.arrayOf(first), source.startOf(first), bytes, end, run);
+            refer(at + first - from, source, first, last, end - source.starts[first]);
+            end += run;
+        }
+        return end;
+    }
+
+    private boolean adjoinsPrevious(int entry) {
+        return isFlat() || (starts[entry] == starts[entry - 1] + lengthOf(entry - 1) && starts[entry] != bytes.length);
+    }
+
+    /** Gives a new node these entries of {@code source}, which lie so many bytes further in its arrays. */
+    private void refer(int at, Node source, int from, int to, int shift) {
+        for (int i = 0; i < to - from; i++) {
+            starts[at + i] = source.starts[from + i] + shift;
         }
         if (source.changed != null) {
             System.arraycopy(source.changed, from, changed, at, to - from);
