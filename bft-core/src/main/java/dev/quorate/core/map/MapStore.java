@@ -47,7 +47,7 @@ public final class MapStore implements Closeable {
 
         static Memory of(long heapBytes) {
             long cacheBytes = (heapBytes + Math.max(0, heapBytes - SMALLEST_HEAP_BYTES)) / 8;
-            return new Memory(cacheBytes, Math.min(cacheBytes / 4, MAX_UNWRITTEN_BYTES));
+            return new Memory(cacheBytes, Math.min(cacheBytes * 3 / 8, MAX_UNWRITTEN_BYTES));
         }
     }
 

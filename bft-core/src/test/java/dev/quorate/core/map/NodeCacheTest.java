@@ -94,8 +94,8 @@ class NodeCacheTest {
 
     @Test
     void theCacheGrowsWithTheHeap() {
-        assertThat(MapStore.Memory.of(512L << 20)).isEqualTo(new MapStore.Memory(64 << 20, 16 << 20));
-        assertThat(MapStore.Memory.of(4L << 30)).isEqualTo(new MapStore.Memory(960 << 20, 240 << 20));
+        assertThat(MapStore.Memory.of(512L << 20)).isEqualTo(new MapStore.Memory(64 << 20, 24 << 20));
+        assertThat(MapStore.Memory.of(2L << 30)).isEqualTo(new MapStore.Memory(448 << 20, 168 << 20));
     }
 
     @Test
