@@ -39,8 +39,10 @@ import java.util.function.Supplier;
 
 /** One run of a load, on the caller's thread. Each batch has an idempotency key, which the {@link ProgressFile} holds before it is sent. */
 public final class Load {
-    private static final int IN_FLIGHT = 4;
-    private static final int MAX_BATCH_BYTES = 256 << 10;
+    /** One is ordered while the other runs. More would each be smaller, and replicas write a checkpoint after a number of batches. */
+    private static final int IN_FLIGHT = 2;
+
+    private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private static final Duration PAUSE_BEFORE_RETRY = Duration.ofMillis(200);
     private static final Duration PATIENCE = Duration.ofMinutes(10);

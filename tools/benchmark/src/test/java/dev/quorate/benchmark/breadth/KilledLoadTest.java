@@ -69,7 +69,9 @@ class KilledLoadTest {
         for (int from = 0; from < ROWS; from += PAGE) {
             assertThat(shelf.scan(from, PAGE)).isEqualTo(Row.range(from, PAGE));
             assertThat(shelf.byName(Row.of(byName[from]).name(), PAGE))
-                    .isEqualTo(Arrays.stream(byName, from, from + PAGE).mapToObj(Row::of).toList());
+                    .isEqualTo(Arrays.stream(byName, from, from + PAGE)
+                            .mapToObj(Row::of)
+                            .toList());
         }
     }
 }
