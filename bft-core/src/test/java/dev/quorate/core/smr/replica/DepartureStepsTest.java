@@ -97,7 +97,7 @@ class DepartureStepsTest extends TestParts {
                                 new Carryover.Timing(2, 0, Optional.of(new Carryover.Tenure(id(2), 0, 8, 8, false))),
                                 learned.judging(),
                                 learned.coolDown(),
-                                new Carryover.Ends(List.of(List.of(2)), false),
+                                afterRejoinsOf(List.of(2)),
                                 1,
                                 learned.chunks(),
                                 List.of(),

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A put that spares a part of its check has the verdict of the full one. Several of these types are faulty on purpose. */
-@SuppressWarnings({"ArrayRecordComponent", "UnusedVariable"})
+@SuppressWarnings({"ArrayRecordComponent", "SelfAssignment", "UnusedVariable"})
 class FidelityTest {
     private static final String ACCEPTED = "accepted";
     private static final String ALTERED = "an entry would not be read back as it is";
