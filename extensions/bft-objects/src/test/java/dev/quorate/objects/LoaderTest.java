@@ -150,7 +150,7 @@ class LoaderTest {
 
     @Test
     void aLoadDoesNotResumeWithOtherRowsAnotherClientOrExpiredOutcomes() {
-        assertThatThrownBy(() -> load(LOADER, crashingIn(4, true), ROWS)).isInstanceOf(Crash.class);
+        assertThatThrownBy(() -> load(LOADER, crashingIn(3, true), ROWS)).isInstanceOf(Crash.class);
         List<Long> before = stored();
 
         assertThatThrownBy(() -> load(LOADER, client, ROWS.reversed()))

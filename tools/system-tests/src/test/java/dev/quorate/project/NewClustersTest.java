@@ -82,7 +82,7 @@ class NewClustersTest {
                         "JavaCommand",
                         "OtherProcess",
                         "Pipes",
-                        "Postgres",
+                        "PostgresServers",
                         "ProofOptions",
                         "ReceiptOption",
                         "RedactJournalCommand",
