@@ -60,6 +60,9 @@ public class InTransit {
         private long silentSince;
 
         private long lastRoundTrip;
+
+        /** Whether the last probe has gone out on an earlier connection, so that no answer is to be expected. */
+        private boolean isReconnected;
     }
 
     private final LongSupplier clock;
@@ -192,7 +195,8 @@ public class InTransit {
         for (Iterator<ReplicaId> peers = toProbe.iterator(); peers.hasNext(); ) {
             ReplicaId peer = peers.next();
             Link link = link(peer);
-            if (now - link.probed >= gap(peer)) {
+            if (now - link.probed >= (link.isReconnected ? 1 : gap(peer))) {
+                link.isReconnected = false;
                 link.silentSince = now - silence(peer);
                 link.probed = now;
                 send.accept(peer, now);
@@ -204,6 +208,10 @@ public class InTransit {
     /** Probes are work for a slow machine, too. So about one is in flight, but a lost one is soon replaced. */
     private long gap(ReplicaId peer) {
         return Math.max(1, Math.min(memory / PROBES_IN_MEMORY, Math.max(link(peer).lastRoundTrip, silence(peer) / 2)));
+    }
+
+    public void onConnected(ReplicaId peer) {
+        link(peer).isReconnected = true;
     }
 
     public void onAnswer(ReplicaId peer, long probe) {

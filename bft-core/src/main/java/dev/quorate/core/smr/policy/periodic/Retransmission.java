@@ -144,6 +144,7 @@ public final class Retransmission {
 
     /** A new channel: whatever was in flight to and from this peer may be lost. */
     public void onConnected(ReplicaId peer) {
+        inTransit.onConnected(peer);
         if (rejoins.isRejoinDelayed()) {
             // Any message of an epoch that is over draws its HANDOVER, which may save a renewal of the USIG.
             send(peer, sealer.seal(new FetchCommitted(self, execution.executed())));

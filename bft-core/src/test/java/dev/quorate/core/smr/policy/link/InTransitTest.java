@@ -77,6 +77,21 @@ public class InTransitTest {
     }
 
     @Test
+    void aNewConnectionGetsOneProbeAtOnce() {
+        for (; now <= 100; now++) {
+            links.mark(PEER);
+            probes();
+        }
+        links.mark(PEER);
+        assertThat(probes()).as("a silent peer gets few").isEmpty();
+
+        links.onConnected(PEER);
+        assertThat(probes()).containsExactly(now++);
+        links.mark(PEER);
+        assertThat(probes()).isEmpty();
+    }
+
+    @Test
     void aReplayedAnswerMeasuresNothing() {
         links.mark(PEER);
         roundTrip(2);
