@@ -159,7 +159,7 @@ final class Transaction implements StateMap {
         Descent descent = lastDescent;
         if (descent == null || !descent.key().equals(key)) {
             descent = tree.descend(key);
-            lastDescent = at == null ? null : descent;
+            lastDescent = at == null ? null : descent; // Several threads may share a read-only map.
         }
         return descent;
     }

@@ -108,7 +108,7 @@ public final class Tree {
         return write(key, descend(key), Optional.empty(), at, Budget.unlimited());
     }
 
-    /** A put, or without a value a delete. */
+    /** A put, or without a value a delete. The descent is this tree's to that key. */
     Tree write(Bytes key, Descent descent, Optional<Bytes> value, SequenceNumber at, Budget budget) {
         Edit edit = new Edit(source, at, key.compact(), value, budget);
         Link next = edit.applyTo(descent);

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Steps that run one after the other, as in a loop. But the JVM compiles each such list by itself, and treats what its lambdas have
- * captured as constants. So a record is written and read about as fast as by handwritten code.
+ * captured as constants. So it can inline the accessor and the codec of each of a record's components.
  */
 final class Unrolled<A, B> {
     private static final MethodType TYPE = MethodType.methodType(void.class, Object.class, Object.class);

@@ -118,7 +118,7 @@ final class WorkAhead {
 
     /**
      * Whether the service has half of the share, and will be done sooner than a batch is ordered. Without waiting for that, each batch
-     * would have only the other half, which costs {@code compare-cost --loads 2x64} much more CPU time.
+     * would have only the other half, which costs {@code compare-cost --loads 2x64} more CPU time.
      */
     private boolean isShareFreeSoon(ClientId client, int earlier) {
         return pipeline.open() == 0 && earlier >= share() / 2 && earlier * times.nanos(client) < pipeline.bestNanos();
