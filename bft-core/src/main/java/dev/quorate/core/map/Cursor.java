@@ -91,6 +91,12 @@ abstract sealed class Cursor implements Iterator<StateMap.Entry> {
         }
     }
 
+    /** The key of the entry that {@link #next} would return, which shares its leaf's memory. */
+    final Bytes nextKey() {
+        Place leaf = nextLeaf();
+        return leaf.node.key(leaf.next);
+    }
+
     /** The key of the entry that has just been skipped, which shares its leaf's memory. */
     final Bytes skippedKey() {
         Place leaf = path.element();

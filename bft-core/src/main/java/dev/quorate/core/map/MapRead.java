@@ -24,7 +24,7 @@ public final class MapRead {
     private boolean hasStopped;
 
     MapRead(Tree tree, RecentWrites writes, SequenceNumber position, BooleanSupplier stops) {
-        writes.sort();
+        writes.index();
         this.tree = tree;
         this.writes = writes;
         this.position = position;
@@ -46,16 +46,22 @@ public final class MapRead {
 
     /** The stamp of all that has been read. */
     SequenceNumber finish() {
-        walks.forEach(Walk::note);
+        walks.forEach(Walk::finish);
         return latest;
     }
 
-    /** The read depends on these keys. Without an end, on all from the first on. */
-    void note(Bytes first, Optional<Bytes> last, boolean includesLast) {
-        if (last.filter(end -> end.compareTo(first) < 0).isEmpty()) {
-            SequenceNumber written = writes.lastWrite(first, last, includesLast, position);
-            latest = written.isAfter(latest) ? written : latest;
-        }
+    /** The read depends on this key, whether it is present or absent. */
+    void note(Bytes key) {
+        raiseTo(writes.lastWrite(key, position));
+    }
+
+    /** The read depends on every key. */
+    void noteAll() {
+        raiseTo(position);
+    }
+
+    private void raiseTo(SequenceNumber written) {
+        latest = written.isAfter(latest) ? written : latest;
     }
 
     /** The read depends on as much of a range as it takes from the returned iterator. */
@@ -65,13 +71,14 @@ public final class MapRead {
         return walks.getLast();
     }
 
+    /** A key that was written in the walked part of the range is either among the entries taken, or has been deleted. */
     private final class Walk implements Iterator<StateMap.Entry> {
         private final Iterator<StateMap.Entry> entries;
         private final Bytes from;
         private final Optional<Bytes> to;
         private final boolean descends;
 
-        /** The key that was taken last; null while the read may depend on any of the remaining range. */
+        /** The key that was taken last, unless the read has looked further since. */
         private Bytes reached;
 
         private Walk(Iterator<StateMap.Entry> entries, Bytes from, Optional<Bytes> to, boolean descends) {
@@ -91,15 +98,22 @@ public final class MapRead {
         public StateMap.Entry next() {
             reached = null;
             StateMap.Entry entry = entries.next();
+            note(entry.key());
             reached = entry.key();
             return entry;
         }
 
-        private void note() {
-            if (reached == null || descends) {
-                MapRead.this.note(reached == null ? from : reached, to, false);
+        private void finish() {
+            if (reached == null && entries instanceof Cursor cursor && cursor.hasNext()) {
+                reached = cursor.nextKey(); // The read may know that this entry exists.
+                note(reached);
+            }
+            if (reached == null) {
+                raiseTo(writes.lastDeletion(from, to, position));
+            } else if (descends) {
+                raiseTo(writes.lastDeletion(reached, to, position));
             } else {
-                MapRead.this.note(from, Optional.of(reached), true);
+                raiseTo(writes.lastDeletion(from, Optional.of(reached), position));
             }
         }
     }

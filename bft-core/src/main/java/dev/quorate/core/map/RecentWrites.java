@@ -2,28 +2,36 @@ package dev.quorate.core.map;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Bytes;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The keys that were written after a position, and when. They give a fast read its stamp. Replicas must begin anew at the same
- * positions, or their stamps would differ. One thread adds, and the readers do the sorting.
+ * positions, or their stamps would differ. One thread adds, and the readers do the indexing.
  */
 final class RecentWrites {
     private static final long MAX_BYTES = 4 << 20;
     private static final int KEY_OVERHEAD_BYTES = 100;
 
-    private record Write(Bytes key, SequenceNumber at) {}
+    private record Write(Bytes key, SequenceNumber at, boolean isDeletion) {}
 
     /** The positions at which a key was written, the latest first. */
     private record Positions(SequenceNumber at, Positions earlier) {}
 
     private final SequenceNumber since;
-    private final Queue<Write> unsorted = new ConcurrentLinkedQueue<>();
-    private final NavigableMap<Bytes, Positions> byKey = new ConcurrentSkipListMap<>();
+    private final Queue<Write> unindexed = new ConcurrentLinkedQueue<>();
+
+    /** Looked up only. */
+    private final Map<Bytes, Positions> writes = new ConcurrentHashMap<>();
+
+    /** Sorting costs several times as much as hashing, and a walk meets all other written keys by itself. */
+    private final NavigableMap<Bytes, Positions> deletions = new ConcurrentSkipListMap<>();
+
     private long bytes;
 
     RecentWrites(SequenceNumber since) {
@@ -34,9 +42,9 @@ final class RecentWrites {
         return since;
     }
 
-    void add(Bytes key, SequenceNumber at) {
+    void add(Bytes key, SequenceNumber at, boolean isDeletion) {
         if (!isFull()) {
-            unsorted.add(new Write(key, at));
+            unindexed.add(new Write(key, at, isDeletion));
             bytes += key.length() + KEY_OVERHEAD_BYTES;
         }
     }
@@ -46,27 +54,47 @@ final class RecentWrites {
         return bytes > MAX_BYTES;
     }
 
-    /** Makes {@link #lastWrite} see all that has been added. */
-    synchronized void sort() {
-        for (Write write = unsorted.poll(); write != null; write = unsorted.poll()) {
-            Positions known = byKey.get(write.key());
-            if (known == null || write.at().isAfter(known.at())) {
-                byKey.put(write.key(), new Positions(write.at(), known));
+    /** Makes the queries see all that has been added. */
+    synchronized void index() {
+        for (Write write = unindexed.poll(); write != null; write = unindexed.poll()) {
+            record(write, writes);
+            if (write.isDeletion()) {
+                record(write, deletions);
             }
         }
     }
 
-    /** The last position up to {@code limit} at which a key from {@code first} to {@code last} may have been written. */
-    SequenceNumber lastWrite(Bytes first, Optional<Bytes> last, boolean includesLast, SequenceNumber limit) {
+    private static void record(Write write, Map<Bytes, Positions> byKey) {
+        Positions known = byKey.get(write.key());
+        if (known == null || write.at().isAfter(known.at())) {
+            byKey.put(write.key(), new Positions(write.at(), known));
+        }
+    }
+
+    /** The last position up to {@code limit} at which this key may have been written or deleted. */
+    SequenceNumber lastWrite(Bytes key, SequenceNumber limit) {
+        return writes.isEmpty() ? since : last(writes.get(key), limit);
+    }
+
+    /** The last position up to {@code limit} at which a key from {@code from} to just before {@code to} may have been deleted. */
+    SequenceNumber lastDeletion(Bytes from, Optional<Bytes> to, SequenceNumber limit) {
+        if (to.isPresent() && to.get().compareTo(from) < 0) {
+            return since;
+        }
         SequenceNumber latest = since;
-        NavigableMap<Bytes, Positions> written =
-                last.isPresent() ? byKey.subMap(first, true, last.get(), includesLast) : byKey.tailMap(first, true);
-        for (Positions positions : written.values()) {
-            while (positions != null && positions.at().isAfter(limit)) {
-                positions = positions.earlier();
-            }
-            latest = positions != null && positions.at().isAfter(latest) ? positions.at() : latest;
+        for (Positions positions :
+                (to.isPresent() ? deletions.subMap(from, to.get()) : deletions.tailMap(from)).values()) {
+            SequenceNumber deleted = last(positions, limit);
+            latest = deleted.isAfter(latest) ? deleted : latest;
         }
         return latest;
+    }
+
+    private SequenceNumber last(Positions all, SequenceNumber limit) {
+        Positions positions = all;
+        while (positions != null && positions.at().isAfter(limit)) {
+            positions = positions.earlier();
+        }
+        return positions == null ? since : positions.at();
     }
 }

@@ -112,10 +112,17 @@ final class Transaction implements StateMap {
         return tree;
     }
 
-    private void note(Bytes first, Bytes last) {
-        noteForRule(first, last);
+    private void note(Bytes key) {
+        noteForRule(key, key);
         if (stamp != null) {
-            stamp.note(first, Optional.ofNullable(last), true);
+            stamp.note(key);
+        }
+    }
+
+    private void noteAll() {
+        noteForRule(Bytes.EMPTY, null);
+        if (stamp != null) {
+            stamp.noteAll();
         }
     }
 
@@ -150,7 +157,7 @@ final class Transaction implements StateMap {
     public Optional<Bytes> get(Bytes key) {
         requireOpen();
         Optional<Bytes> value = tree.valueAt(descend(Objects.requireNonNull(key, "key")));
-        note(key, key);
+        note(key);
         budget.onRead(value.isPresent() ? key.length() + value.get().length() : 0);
         return value;
     }
@@ -199,7 +206,7 @@ final class Transaction implements StateMap {
             firstBytes.set(WatchPermissions.firstByte(key));
         }
         if (recent != null) {
-            recent.add(key, at);
+            recent.add(key, at, value.isEmpty());
         }
         afterWrite.accept(tree);
     }
@@ -278,13 +285,13 @@ final class Transaction implements StateMap {
     @Override
     public long size() {
         budget.requireKept();
-        note(Bytes.EMPTY, null);
+        noteAll();
         return tree.size();
     }
 
     @Override
     public long bytes() {
-        note(Bytes.EMPTY, null);
+        noteAll();
         return tree.bytes();
     }
 }
