@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
         name = "breadth",
         sortOptions = false,
         description = {
-            "Compare loading, scans, index lookups, paging, deleting and large values with PostgreSQL, from Java and through the gateway. A wrong answer fails the run. Takes about 8 minutes.",
+            "Compare loading, scans, index lookups, paging, deleting and large values with PostgreSQL, from Java and through the gateway. A wrong answer fails the run. Takes about 15 minutes.",
             "Starts four PBFT replicas with default settings, and PostgreSQL with a synchronous standby, on 127.0.0.1, with synced stores in TMPDIR. JAVA_TOOL_OPTIONS reaches every Java process. Needs Linux."
         })
 public final class BreadthCommand implements Callable<Integer> {
@@ -71,7 +71,7 @@ public final class BreadthCommand implements Callable<Integer> {
     @Option(
             names = "--warmup",
             paramLabel = "S",
-            defaultValue = "10",
+            defaultValue = "40",
             converter = Seconds.class,
             description =
                     "How long to warm the replicas up for each part. PostgreSQL gets a quarter (default: ${DEFAULT-VALUE}).")
