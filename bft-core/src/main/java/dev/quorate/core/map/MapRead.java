@@ -57,7 +57,7 @@ public final class MapRead {
 
     /** The read depends on every key. */
     void noteAll() {
-        raiseTo(position);
+        raiseTo(writes.lastWrite(position));
     }
 
     private void raiseTo(SequenceNumber written) {

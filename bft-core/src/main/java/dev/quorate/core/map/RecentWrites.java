@@ -32,6 +32,7 @@ final class RecentWrites {
     /** Sorting costs several times as much as hashing, and a walk meets all other written keys by itself. */
     private final NavigableMap<Bytes, Positions> deletions = new ConcurrentSkipListMap<>();
 
+    private volatile Positions ofAnyKey;
     private long bytes;
 
     RecentWrites(SequenceNumber since) {
@@ -57,18 +58,21 @@ final class RecentWrites {
     /** Makes the queries see all that has been added. */
     synchronized void index() {
         for (Write write = unindexed.poll(); write != null; write = unindexed.poll()) {
-            record(write, writes);
+            ofAnyKey = with(write.at(), ofAnyKey);
+            writes.put(write.key(), with(write.at(), writes.get(write.key())));
             if (write.isDeletion()) {
-                record(write, deletions);
+                deletions.put(write.key(), with(write.at(), deletions.get(write.key())));
             }
         }
     }
 
-    private static void record(Write write, Map<Bytes, Positions> byKey) {
-        Positions known = byKey.get(write.key());
-        if (known == null || write.at().isAfter(known.at())) {
-            byKey.put(write.key(), new Positions(write.at(), known));
-        }
+    private static Positions with(SequenceNumber at, Positions known) {
+        return known == null || at.isAfter(known.at()) ? new Positions(at, known) : known;
+    }
+
+    /** The last position up to {@code limit} at which any key may have been written or deleted. */
+    SequenceNumber lastWrite(SequenceNumber limit) {
+        return last(ofAnyKey, limit);
     }
 
     /** The last position up to {@code limit} at which this key may have been written or deleted. */
