@@ -57,6 +57,8 @@ final class StatusFigures {
     /** In milliseconds, with a sign. */
     private static final long CLOCK_OFFSET = 24;
 
+    private static final long CALLS = 25;
+
     /** The first of 32 keys for the trouble's method or name, each with eight ASCII characters. Zeros fill the last. */
     private static final long TROUBLE_TEXT = 32;
 
@@ -105,6 +107,7 @@ final class StatusFigures {
         }
         status.details().linkedPeers().ifPresent(peers -> add(pairs, LINKED_PEERS, peers));
         status.details().clockOffset().ifPresent(offset -> add(pairs, CLOCK_OFFSET, offset.toMillis()));
+        status.details().calls().ifPresent(calls -> add(pairs, CALLS, calls));
         return pairs;
     }
 
@@ -171,6 +174,9 @@ final class StatusFigures {
                 ReplicaStatus.Details.NONE.withJavaVersion(small(values.getOrDefault(JAVA_VERSION, 0L)));
         if (values.containsKey(CLOCK_OFFSET)) {
             details = details.withClockOffset(Duration.ofMillis(values.get(CLOCK_OFFSET)));
+        }
+        if (values.containsKey(CALLS)) {
+            details = details.withCalls(number(CALLS));
         }
         return values.containsKey(LINKED_PEERS) ? details.withLinkedPeers(small(number(LINKED_PEERS))) : details;
     }

@@ -42,6 +42,12 @@ class StatusFiguresTest {
     }
 
     @Test
+    void onlySomeReleasesCountCalls() {
+        assertThat(decode(KNOWN + " 25 9").details().calls()).hasValue(9);
+        assertThat(decode(KNOWN).details().calls()).isEmpty();
+    }
+
+    @Test
     void whatALaterReleaseAddsIsIgnored() {
         assertThat(decode(KNOWN + " 1000 -5")).isEqualTo(decode(KNOWN));
         assertThat(decode(KNOWN.replace("2 6", "2 99")).health()).isEqualTo(ReplicaHealth.UNKNOWN);
@@ -63,6 +69,7 @@ class StatusFiguresTest {
                 KNOWN + " 3 -1",
                 KNOWN + " 3 4294967296",
                 KNOWN + " 9 5",
+                KNOWN + " 25 -1",
                 "1 -1  2 6  4 1  5 2  6 3  7 4  8 1",
                 "1 7  2 6  4 3  5 2  6 3  7 4  8 1",
                 "1 7  2 6  4 1  5 2  6 3  7 4  8 2"
