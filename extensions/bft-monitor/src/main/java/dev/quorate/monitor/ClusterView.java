@@ -12,11 +12,15 @@ import dev.quorate.core.ReplicaStatus;
 import dev.quorate.core.UsigConfig;
 import dev.quorate.core.config.ChangeText;
 import dev.quorate.monitor.Dashboard.Action;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +36,8 @@ final class ClusterView {
     /** This long, a silent replica may be starting, or the client may still be connecting. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final int KEPT_EVENTS = 100;
+
     private record Heard(ReplicaStatus status, long nanos) {}
 
     private final BftClient client;
@@ -42,6 +48,12 @@ final class ClusterView {
 
     // Guarded by this.
     private final Map<ReplicaId, Heard> heard = new TreeMap<>();
+    private final Deque<Json> events = new ArrayDeque<>();
+
+    /** The replicas that were killed, and have not answered since. */
+    private final Set<ReplicaId> awaited = new TreeSet<>();
+
+    private long reported;
     private ClusterConfig cluster;
     private long epochBefore;
     private List<String> changes = List.of();
@@ -72,20 +84,27 @@ final class ClusterView {
         } catch (ExecutionException | TimeoutException e) {
             // Those that have answered count.
         }
-        return describe().with("latency", latency(roundTrips)).toString();
+        return describe().with("roundTripMicros", roundTripMicros(roundTrips)).toString();
     }
 
-    /** How long a quorum took to answer. An ordered request would tell more, but looking must not cost a write or wear out a USIG. */
-    private synchronized Json latency(Queue<Long> roundTrips) {
+    /**
+     * How long a quorum took to answer; null if none did. An ordered request would tell more, but looking must not cost a write or wear
+     * out a USIG.
+     */
+    private synchronized Long roundTripMicros(Queue<Long> roundTrips) {
         Optional<Long> nanos = roundTrips.stream()
                 .sorted()
                 .skip(cluster.protocol().quorum(cluster.n()) - 1L)
                 .findFirst();
-        return new Json()
-                .with(
-                        "micros",
-                        nanos.map(TimeUnit.NANOSECONDS::toMicros).orElse(TimeUnit.MILLISECONDS.toMicros(ANSWER_MILLIS)))
-                .with("answered", nanos.isPresent());
+        return nanos.map(TimeUnit.NANOSECONDS::toMicros).orElse(null);
+    }
+
+    /** Adds a line to the log of every open page. */
+    synchronized void report(String text) {
+        events.addLast(new Json().with("number", ++reported).with("text", text));
+        if (events.size() > KEPT_EVENTS) {
+            events.removeFirst();
+        }
     }
 
     private synchronized void follow(ClusterConfig next) {
@@ -106,14 +125,25 @@ final class ClusterView {
 
     private synchronized Json describe() {
         heard.values().removeIf(answer -> System.nanoTime() - answer.nanos() > FRESH_NANOS);
+        Map<ReplicaId, Conditions> known = new TreeMap<>();
+        cluster.replicas().forEach(replica -> known.put(replica.id(), new Conditions(conditions.apply(replica.id()))));
+        heard.keySet().removeIf(id -> !known.containsKey(id) || known.get(id).isSilenced());
+        known.keySet().stream().filter(id -> known.get(id).isKilled()).forEach(awaited::add);
+        awaited.removeAll(heard.keySet());
         Map<ReplicaId, ReplicaStatus> answers = new TreeMap<>();
         heard.forEach((id, answer) -> answers.put(id, answer.status()));
         ClusterHealth health = ClusterHealth.of(cluster, answers);
         hasBeenAvailable |= health.isAvailable();
+        Function<ReplicaId, ReplicaHealth> shown =
+                id -> awaited.contains(id) && !known.get(id).isKilled() ? ReplicaHealth.STARTING : health.health(id);
+        Verdict verdict =
+                Verdict.of(cluster, answers, shown, id -> known.get(id).isLiar());
         List<Json> replicas = cluster.replicas().stream()
-                .map(replica -> describe(replica, health, answers.get(replica.id())))
+                .map(replica -> describe(replica, shown.apply(replica.id()), known.get(replica.id()))
+                        .with("caught", health.isFaulty(replica.id())))
                 .toList();
         return new Json()
+                .with("id", cluster.clusterId().toHex())
                 .with("protocol", cluster.protocol().configName())
                 .with("n", cluster.n())
                 .with("f", cluster.f())
@@ -126,10 +156,11 @@ final class ClusterView {
                 .with("level", cluster.versions().level())
                 .with("serviceVersion", cluster.versions().service())
                 .with("checkpointInterval", cluster.limits().get(Limit.CHECKPOINT_INTERVAL))
-                .with("state", health.state().label())
+                .with("state", verdict.state().label())
                 .with("starting", isStarting(health))
-                .with("ready", health.ready().size())
-                .with("quorum", health.quorum());
+                .with("summary", verdict.summary())
+                .with("reasons", verdict.reasons())
+                .with("events", List.copyOf(events));
     }
 
     /** Whether it is too early for an alarm: enough replicas may yet become ready by themselves. */
@@ -152,23 +183,24 @@ final class ClusterView {
                 .with("changes", changes);
     }
 
-    /** @param status null if it does not answer */
-    private Json describe(ReplicaInfo replica, ClusterHealth health, ReplicaStatus status) {
+    private Json describe(ReplicaInfo replica, ReplicaHealth health, Conditions known) {
         ReplicaId id = replica.id();
-        List<String> possible = actions.stream()
-                .filter(action -> action.applies().test(id))
-                .map(Action::name)
-                .toList();
+        Json obstacles = new Json();
+        actions.forEach(action -> action.obstacle(id).ifPresent(why -> obstacles.with(action.name(), why)));
         Json json = new Json()
                 .with("id", id.value())
                 .with("address", ChangeText.address(replica))
                 .with("number", replica.number())
-                .with("health", health.health(id).label())
-                .with("reason", health.health(id).description())
-                .with("caught", health.isFaulty(id))
-                .with("conditions", conditions.apply(id))
-                .with("actions", possible);
-        return status == null ? json : add(json, status);
+                .with("health", health.label())
+                .with("reason", health.description())
+                .with("conditions", known.labels())
+                .with("lie", known.lie().orElse(null))
+                .with("obstacles", obstacles);
+        Heard answer = heard.get(id);
+        return answer == null
+                ? json
+                : add(json, answer.status())
+                        .with("heardAtMicros", TimeUnit.NANOSECONDS.toMicros(answer.nanos() - startNanos));
     }
 
     private static Json add(Json json, ReplicaStatus status) {
@@ -177,6 +209,9 @@ final class ClusterView {
                 .with("ordered", status.ordered().value())
                 .with("executed", status.executed().value())
                 .with("stable", status.stable().value())
+                .with(
+                        "calls",
+                        status.details().calls().stream().boxed().findFirst().orElse(null))
                 .with("pending", status.pendingRequests())
                 .with("clients", status.connectedClients())
                 .with("rejected", status.rejectedMessages())

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,7 +30,10 @@ import java.util.function.Predicate;
 public final class Dashboard implements AutoCloseable {
     private final Pages pages;
 
-    private Dashboard(Pages pages) {
+    private final ClusterView view;
+
+    private Dashboard(Pages pages, ClusterView view) {
+        this.view = view;
         this.pages = pages;
     }
 
@@ -38,12 +42,35 @@ public final class Dashboard implements AutoCloseable {
      *
      * @param name the button's label, a single lower-case word
      * @param act performs the action, or throws an {@link IllegalStateException} that tells the user why it does not apply
-     * @param applies tests whether the action currently applies; the button is disabled otherwise. Must not block
+     * @param applies tests whether the action currently applies; the button is disabled otherwise, and says why if this is a
+     *     {@link Precondition}. Must not block
      */
     public record Action(String name, Consumer<ReplicaId> act, Predicate<ReplicaId> applies) {
         /** Creates an action whose button is always enabled. */
         public Action(String name, Consumer<ReplicaId> act) {
             this(name, act, replica -> true);
+        }
+
+        Optional<String> obstacle(ReplicaId replica) {
+            return applies instanceof Precondition precondition
+                    ? precondition.obstacle(replica)
+                    : Optional.of("that does not apply now").filter(_ -> !applies.test(replica));
+        }
+    }
+
+    /**
+     * Tells whether an action applies, and if not, why.
+     *
+     * @since 3.0
+     */
+    @FunctionalInterface
+    public interface Precondition extends Predicate<ReplicaId> {
+        /** Returns what prevents the action, such as {@code "it is not running"}; empty if nothing does. */
+        Optional<String> obstacle(ReplicaId replica);
+
+        @Override
+        default boolean test(ReplicaId replica) {
+            return obstacle(replica).isEmpty();
         }
     }
 
@@ -87,12 +114,14 @@ public final class Dashboard implements AutoCloseable {
                 all.put("POST /" + action.name() + "/" + replica.id().value(), () -> act(action, replica));
             }
         }
-        return new Dashboard(new Pages(address, all));
+        return new Dashboard(new Pages(address, all), view);
     }
 
     private static Answer act(Action action, ReplicaInfo replica) {
-        if (!action.applies().test(replica.id())) {
-            return Answer.text(409, "cannot " + action.name() + " replica " + replica.number() + " now\n");
+        Optional<String> obstacle = action.obstacle(replica.id());
+        if (obstacle.isPresent()) {
+            return Answer.text(
+                    409, "cannot " + action.name() + " replica " + replica.number() + ": " + obstacle.get() + "\n");
         }
         action.act().accept(replica.id());
         return Answer.text(200, "done\n");
@@ -104,6 +133,15 @@ public final class Dashboard implements AutoCloseable {
                     new Answer(200, type + "; charset=utf-8", new String(in.readAllBytes(), StandardCharsets.UTF_8));
             return () -> answer;
         }
+    }
+
+    /**
+     * Adds a line to the log of every open page. Unlike a condition, it shows however briefly it applied. Thread-safe.
+     *
+     * @since 3.0
+     */
+    public void report(String event) {
+        view.report(event);
     }
 
     /** Returns the address that the dashboard listens on. */

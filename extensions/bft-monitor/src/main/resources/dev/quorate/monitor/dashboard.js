@@ -1,7 +1,7 @@
 'use strict';
 // The server judges the cluster's health, and this page shows it. Everything from outside becomes text, never markup.
 const $ = id => document.getElementById(id);
-const CURVE_SECONDS = 120, MOST_EVENTS = 12, TIMEOUT_MILLIS = 5000;
+const CURVE_SECONDS = 120, GAP_MILLIS = 3000, MOST_EVENTS = 200, TIMEOUT_MILLIS = 5000;
 const rates = [], latencies = [];
 let last = null;
 
@@ -47,13 +47,8 @@ function showBanner(state, summary) {
 }
 
 function showState(cluster) {
-  const spare = cluster.ready - cluster.quorum;
-  const meaning = cluster.starting ? 'Waiting for the replicas.'
-    : spare < 0 ? 'The cluster cannot serve requests.'
-    : cluster.replicas.some(r => r.caught) ? 'The cluster serves requests, but a replica is faulty.'
-    : spare === 0 ? 'The cluster serves requests, but the next fault stops it.'
-    : 'The cluster serves requests.';
-  showBanner(stateOf(cluster), `${cluster.ready} of ${cluster.n} replicas are ready, and ${cluster.quorum} are needed. ${meaning}`);
+  showBanner(stateOf(cluster), cluster.starting ? 'Waiting for the replicas.'
+    : [cluster.summary, ...cluster.reasons.map(reason => sentence(reason) + '.')].join(' '));
 }
 
 function showEpoch(cluster) {
@@ -69,12 +64,12 @@ function showEpoch(cluster) {
 
 // --- the replicas
 
-// What f+1 replicas have reached, which is true whoever lies.
-const reached = (cluster, name) => cluster.replicas.filter(answers).map(r => r[name]).sort((a, b) => b - a)[cluster.f];
+// What f+1 replicas have reached, which no liar can raise.
+const reached = (cluster, name) => cluster.replicas.map(r => r[name]).filter(Number.isFinite).sort((a, b) => b - a)[cluster.f];
 
 // Estimates when a replica that catches up will be done.
 function progress(cluster, r, now) {
-  const target = Math.max(cluster.executed ?? 0, r.stable), left = target - r.executed;
+  const target = Math.max(reached(cluster, 'executed') ?? 0, r.stable), left = target - r.executed;
   if (r.health !== 'catching-up' || left <= 0) return undefined;
   const start = before(r)?.behind?.start ?? { now, left, executed: r.executed };
   const seconds = (now - start.now) / 1000, rest = left * seconds / (start.left - left);
@@ -96,7 +91,7 @@ function newRow(number, actions) {
   for (const action of actions) {
     const button = element('button', action);
     button.setAttribute('aria-label', action + ' replica ' + number);
-    button.onclick = () => button.ariaDisabled === 'true' || act(action, row);
+    button.onclick = () => button.title ? event(button.title) : act(action, row);
     row.querySelector('.buttons div').append(button);
   }
   return row;
@@ -124,24 +119,34 @@ function showReplicas(cluster) {
   while (body.rows.length > cluster.replicas.length) body.deleteRow(-1);
 }
 
+function explanation(r) {
+  if (r.lie) return sentence(r.lie);
+  if (r.behind) return r.behind.text;
+  if (answers(r) && r.health !== 'ready') return sentence(r.reason);
+  return r.caught ? 'Its peers saw it misbehave, as with a wrong state. They remember that for an hour' : '';
+}
+
 function showReplica(row, cluster, r) {
   const part = selector => row.querySelector(selector);
-  const isExpected = cluster.starting && !answers(r), health = isExpected ? 'starting' : r.health;
   row.dataset.id = r.id;
   row.className = [...r.conditions, r.leads ? 'primary' : ''].join(' ');
   part('.name').title = r.address;
   write(part('.name b'), 'replica ' + r.number);
   write(part('.name small'), r.leads ? 'primary' : '');
-  const tags = [...r.conditions, health, ...r.caught ? ['faulty'] : []];
-  part('.tags').replaceChildren(...tags.map(tag => element('span', words(tag), 'tag ' + tag)));
-  write(part('.state small'), r.lie ? sentence(r.lie) : r.behind?.text ?? (health === 'ready' || !answers(r) ? '' : sentence(r.reason)));
+  const tags = new Set([...r.conditions, r.label, ...r.caught ? ['faulty'] : []]);
+  part('.tags').replaceChildren(...[...tags].map(tag => element('span', words(tag), 'tag ' + tag)));
+  write(part('.state small'), explanation(r));
   Object.assign(part('progress'), { hidden: !r.behind, value: r.behind?.done ?? 0 });
   for (const name of ['view', 'executed', 'pending', 'clients']) write(part('.' + name), r[name]?.toLocaleString() ?? '–');
   write(part('.peers span'), answers(r) ? numbers(cluster, r.connected) || 'none' : '–');
   write(part('.peers small'), r.faulty?.length ? 'accuses ' + numbers(cluster, r.faulty) : '');
   showLog(part('.race'), cluster, r);
   // The attribute "disabled" would take the keyboard's focus away.
-  for (const button of row.querySelectorAll('button')) button.ariaDisabled = String(!r.actions.includes(button.textContent));
+  for (const button of row.querySelectorAll('button')) {
+    const obstacle = r.obstacles[button.textContent];
+    button.ariaDisabled = String(Boolean(obstacle));
+    button.title = obstacle ? `cannot ${button.ariaLabel}: ${obstacle}` : '';
+  }
 }
 
 function showLog(race, cluster, r) {
@@ -174,63 +179,70 @@ function showMaps(replicas, now) {
 
 // --- the curves
 
-// Adds a value to a curve, and returns all values. The axis ends at a round number.
+// Adds a value to a curve, and returns all values. An undefined value leaves a gap, as a time without any does.
 function draw(figure, points, now, value) {
-  points.push({ now, value });
+  const previous = points.at(-1);
+  points.push({ now, value, isJoined: previous?.value !== undefined && now - previous.now < GAP_MILLIS });
   while (now - points[0].now > CURVE_SECONDS * 1000) points.shift();
-  const values = points.map(point => point.value), most = Math.max(10, ...values), power = 10 ** Math.floor(Math.log10(most));
+  const known = points.filter(point => point.value !== undefined), values = known.map(point => point.value);
+  const most = Math.max(10, ...values), power = 10 ** Math.floor(Math.log10(most));
   const top = power * [1, 2, 4, 6, 10].find(step => step * power >= most);
   const ticks = figure.querySelector('.y').children;
   write(ticks[0], top.toLocaleString());
   write(ticks[1], (top / 2).toLocaleString());
-  figure.querySelector('polyline').setAttribute('points',
-    points.map(point => (point.now - now) / 1000 + ',' + (100 - 100 * point.value / top)).join(' '));
+  figure.querySelector('.curve').setAttribute('d', known.map((point, at) =>
+    `${at && point.isJoined ? 'L' : 'M'}${(point.now - now) / 1000},${100 - 100 * point.value / top}h0`).join(''));
   return values;
 }
 
-function showRate(cluster, now) {
-  if (last?.cluster.executed === undefined) return;
-  const rate = (cluster.executed - last.cluster.executed) * 1000 / (now - last.now);
-  const highest = Math.max(...draw($('rates'), rates, now, rate));
-  write($('rates').lastElementChild, `Now ${count(Math.round(rate), 'batch', 'batches')} per second, at most ${Math.round(highest).toLocaleString()}.`);
+// A replica counts from its start, and also the old calls that it executes to catch up.
+function callsPerSecond(r) {
+  const was = before(r), isCurrent = one => Number.isFinite(one?.calls) && !['starting', 'catching-up'].includes(one.health);
+  return isCurrent(r) && isCurrent(was) && r.calls >= was.calls ? (r.calls - was.calls) * 1e6 / (r.heardAtMicros - was.heardAtMicros) : undefined;
 }
 
-function showLatency(latency, now) {
-  if (!latency) return;
-  const millis = latency.micros / 1000, all = draw($('latencies'), latencies, now, millis).sort((a, b) => a - b);
-  write($('latencies').lastElementChild, `${latency.answered ? 'A quorum answered in' : 'No quorum answered within'} ${time(millis)};`
-    + ` the median is ${time(all[all.length >> 1])}. A request takes longer, because it is also ordered.`);
+function showRate(cluster, now) {
+  const rate = reached(cluster, 'rate'), highest = Math.max(...draw($('rates'), rates, now, rate));
+  write($('rates').lastElementChild, rate === undefined ? 'Too few replicas report their calls.'
+    : `Now ${count(Math.round(rate), 'call', 'calls')} per second, at most ${Math.round(highest).toLocaleString()}.`);
+}
+
+function showLatency(micros, now) {
+  const millis = micros === null ? undefined : micros / 1000, all = draw($('latencies'), latencies, now, millis).sort((a, b) => a - b);
+  write($('latencies').lastElementChild, millis === undefined ? 'No quorum answers.'
+    : `A quorum answered in ${time(millis)}; the median is ${time(all[all.length >> 1])}. A write takes longer, because it is also ordered.`);
 }
 
 // --- each second
 
-// Splits a condition "liar: …" into its label and the lie.
-function separateLie(r) {
-  const prefix = 'liar: ';
-  r.lie = r.conditions.find(label => label.startsWith(prefix))?.slice(prefix.length);
-  r.conditions = r.conditions.map(label => label.startsWith(prefix) ? 'liar' : label);
-}
-
 function showChanges(cluster) {
+  const seen = last.cluster.events.at(-1)?.number ?? 0;
+  cluster.events.filter(each => each.number > seen).forEach(each => event(each.text));
   if (last.cluster.epoch.number !== cluster.epoch.number) event(`epoch ${cluster.epoch.number} has begun: ${cluster.epoch.changes.join('; ')}`);
   for (const r of cluster.replicas) {
     const was = before(r);
-    if (was && was.health !== r.health) event(`replica ${r.number}: ${words(was.health)} → ${words(r.health)}`);
-    if (r.conditions.includes('liar') && !was?.conditions.includes('liar')) {
-      event(`replica ${r.number} gives a false answer, and is outvoted` + (r.lie ? `: it ${r.lie}` : ''));
-    }
-    if (!r.conditions.includes('liar') && was?.conditions.includes('liar') && r.health === 'ready') event(`replica ${r.number} gives true answers again`);
+    if (was && was.label !== r.label) event(`replica ${r.number}: ${words(was.label)} → ${words(r.label)}`);
+    if (r.map?.damages > was?.map?.damages) event(`replica ${r.number} has found damage in its map`);
     if (r.caught && !was?.caught) event(`replica ${r.number} is accused by its peers`);
     if (r.leads && !was?.leads) event(`replica ${r.number} is the primary`);
   }
   if (stateOf(last.cluster) !== stateOf(cluster)) event('the cluster is ' + stateOf(cluster));
 }
 
+function forgetCluster() {
+  last = null;
+  rates.length = latencies.length = 0;
+  $('replicas').replaceChildren();
+  $('events').replaceChildren();
+  event('another cluster answers at this address');
+}
+
 function show(cluster) {
-  cluster.replicas.forEach(separateLie);
-  const now = performance.now(), known = [reached(cluster, 'executed'), last?.cluster.executed].filter(Number.isFinite);
-  cluster.executed = known.length ? Math.max(...known) : undefined;
+  if (last && last.cluster.id !== cluster.id) forgetCluster();
+  const now = performance.now();
   for (const r of cluster.replicas) {
+    r.label = cluster.starting && !answers(r) ? 'starting' : r.conditions.find(label => ['killed', 'paused'].includes(label)) ?? r.health;
+    r.rate = callsPerSecond(r);
     r.behind = progress(cluster, r, now);
     r.leads = isPrimary(cluster, r);
   }
@@ -239,7 +251,7 @@ function show(cluster) {
   showEpoch(cluster);
   showMaps(cluster.replicas.filter(r => r.map), now);
   showRate(cluster, now);
-  showLatency(cluster.latency, now);
+  showLatency(cluster.roundTripMicros, now);
   if (last) showChanges(cluster);
   last = { now, cluster };
 }

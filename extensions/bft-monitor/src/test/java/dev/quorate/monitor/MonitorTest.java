@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,10 +178,10 @@ class MonitorTest {
                 BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
             assertThat(awaitJson(dashboard, "\"view\"")) // The client connects.
-                    .startsWith(
-                            "{\"protocol\":\"pbft\",\"n\":4,\"f\":1,\"actions\":[],\"replicas\":[{\"id\":0,\"address\":\"127.0.0.1:")
+                    .contains(
+                            "\"protocol\":\"pbft\",\"n\":4,\"f\":1,\"actions\":[],\"replicas\":[{\"id\":0,\"address\":\"127.0.0.1:")
                     .containsOnlyOnce("\"view\":0,\"primary\":0,\"ordered\":0,\"executed\":0,\"stable\":0,")
-                    .containsOnlyOnce("\"rejoining\":false,\"connected\":[],\"faulty\":[]}");
+                    .containsOnlyOnce("\"rejoining\":false,\"connected\":[],\"faulty\":[],");
             assertThat(get(dashboard.address(), "/").headers().firstValue("Content-Type"))
                     .contains("text/html; charset=utf-8");
             assertThat(replica.isRunning()).isTrue();
@@ -214,13 +215,34 @@ class MonitorTest {
         try (Replica replica = cluster.start(0, service);
                 BftClient client = cluster.connect(0);
                 Dashboard dashboard = Dashboard.start(ANY, client)) {
-            assertThat(awaitJson(dashboard, "\"answered\":true")).containsPattern("\"latency\":\\{\"micros\":[1-9]");
+            awaitJson(dashboard, "\"calls\":0,");
+            eventually()
+                    .until(() ->
+                            get(dashboard.address(), "/cluster.json").body().matches(".*\"roundTripMicros\":[1-9].*"));
             get(dashboard.address(), "/cluster.json");
             client.invoke(new byte[] {1}).get();
             assertThat(service.executed).hasValue(1);
             assertThat(replica.status().ordered().value())
                     .as("the only batches are those of this call, and of its request for the time")
                     .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void theDashboardCountsCallsWhateverBatchesTheyShare() throws Exception {
+        create(1);
+        try (Replica replica = cluster.start(0, new Echo());
+                BftClient client = cluster.connect(0);
+                Dashboard dashboard = Dashboard.start(ANY, client)) {
+            Stream.generate(() -> client.invoke(new byte[] {1}))
+                    .limit(30)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            for (int read = 0; read < 5; read++) {
+                client.read(new byte[] {1}).get();
+            }
+            awaitJson(dashboard, "\"calls\":35,");
+            assertThat(replica.status().details().calls()).hasValue(35);
         }
     }
 

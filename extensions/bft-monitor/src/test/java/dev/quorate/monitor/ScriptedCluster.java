@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client of four replicas that say what a test tells them to. From one look to the next they execute 100 batches. One that
+ * A client of four replicas that say what a test tells them to. From one look to the next they execute 100 batches, with 32 calls each. One that
  * catches up is far behind, and executes 400.
  */
 final class ScriptedCluster implements BftClient {
@@ -56,7 +56,11 @@ final class ScriptedCluster implements BftClient {
     public synchronized Map<ReplicaId, CompletableFuture<ReplicaStatus>> inspect() {
         looks++;
         Map<ReplicaId, CompletableFuture<ReplicaStatus>> answers = new TreeMap<>();
-        health.forEach((id, own) -> answers.put(id, CompletableFuture.completedFuture(status(id, own))));
+        health.forEach((id, own) -> answers.put(
+                id,
+                own == ReplicaHealth.NO_ANSWER
+                        ? new CompletableFuture<>()
+                        : CompletableFuture.completedFuture(status(id, own))));
         return answers;
     }
 
@@ -87,7 +91,7 @@ final class ScriptedCluster implements BftClient {
                 own,
                 peers,
                 Optional.empty(),
-                ReplicaStatus.Details.NONE);
+                ReplicaStatus.Details.NONE.withCalls(32 * at.value()));
     }
 
     @Override

@@ -106,6 +106,18 @@ public final class Browser implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 600));
     }
 
+    /** As in the browser's settings, where 16 is the default. */
+    public void setTextSize(int pixels) throws InterruptedException {
+        call("Page.setFontSizes", Map.of("fontSizes", Map.of("standard", pixels)));
+    }
+
+    /** The texts of the selected elements that do not fit into them. */
+    public String cutOff(String selector) throws InterruptedException {
+        return evaluate(
+                "[...document.querySelectorAll('" + selector + "')].filter(e => e.scrollWidth > e.clientWidth + 1"
+                        + " || e.scrollHeight > e.clientHeight + 1).map(e => e.textContent).join() || 'none'");
+    }
+
     /** The value of a JavaScript expression as text; empty if it fails, as it does before the page has been drawn. */
     public String evaluate(String expression) throws InterruptedException {
         String guarded = "try { String(" + expression + ") } catch (e) { '' }";
@@ -137,7 +149,10 @@ public final class Browser implements AutoCloseable {
 
     public void click(String selector) throws InterruptedException {
         evaluate("document.querySelector('" + selector + "').scrollIntoView()");
-        List<Integer> at = middle(selector);
+        click(middle(selector));
+    }
+
+    public void click(List<Integer> at) throws InterruptedException {
         mouse("mousePressed", at);
         mouse("mouseReleased", at);
     }
