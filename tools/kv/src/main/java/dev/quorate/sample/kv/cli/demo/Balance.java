@@ -12,6 +12,10 @@ import java.util.concurrent.CompletableFuture;
 /** The entry about which a {@link TamperedReplica} lies, as client 0 sees it. */
 record Balance(KvClient kv) {
     static final Bytes KEY = text("balance of alice");
+    static final String AMOUNT = "100";
+
+    /** A tampered replica answers reads of this key itself. */
+    static final Bytes AUDIT = text("audit");
 
     /** With these options, a replica tells client 0 its own answer. */
     static final List<String> REPLICA_OPTIONS = List.of("--local-reader", "0");
@@ -21,7 +25,7 @@ record Balance(KvClient kv) {
     }
 
     CompletableFuture<Void> open() {
-        return kv.put(KEY, text("100"));
+        return kv.put(KEY, text(AMOUNT));
     }
 
     /** What enough replicas agree on. */
@@ -31,6 +35,13 @@ record Balance(KvClient kv) {
 
     CompletableFuture<String> accordingTo(ReplicaId replica) {
         return new KvClient(kv.bft().readingFrom(replica.value())).get(KEY).thenApply(Balance::show);
+    }
+
+    /** How many orders a tampered replica has obeyed; empty while one of them still has an effect. */
+    CompletableFuture<Optional<Integer>> ordersUndoneBy(ReplicaId replica) {
+        return new KvClient(kv.bft().readingFrom(replica.value()))
+                .get(AUDIT)
+                .thenApply(count -> count.map(Text::escape).map(Integer::valueOf));
     }
 
     private static String show(Optional<Bytes> value) {

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.ReplicaId;
 import dev.quorate.monitor.Dashboard.Action;
+import dev.quorate.monitor.Dashboard.Precondition;
 import dev.quorate.sample.kv.cli.demo.TamperedReplica.Order;
 import dev.quorate.sample.kv.cli.local.LocalCluster;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
@@ -10,7 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -24,10 +25,7 @@ final class Faults {
     /** By process, because a replica that is killed and started again is no longer paused. */
     private final Set<ReplicaProcess> paused = ConcurrentHashMap.newKeySet();
 
-    private final Set<ReplicaProcess> toldToLie = ConcurrentHashMap.newKeySet();
-
-    /** The replicas whose last answer differed from the accepted balance, with a description of both. */
-    private final Map<ReplicaProcess, String> caughtLying = new ConcurrentHashMap<>();
+    private final Tampering tampering = new Tampering();
 
     private volatile boolean isEnabled;
 
@@ -43,34 +41,46 @@ final class Faults {
 
     /** Each fault, followed by its remedy. */
     List<Action> actions() {
+        Precondition running = unless(id -> !runs(id), "it is not running");
+        Precondition awake = unless(this::isPaused, "it is paused");
+        Precondition alone = _ -> tampering.obstacle();
         return List.of(
-                button("kill", id -> cluster.replica(id).kill(), this::runs),
-                button("start", this::start, id -> !runs(id)),
-                button("pause", id -> pause(id, true), id -> runs(id) && !isPaused(id)),
-                button("resume", id -> pause(id, false), this::isPaused),
-                button("isolate", id -> wiring.isolate(id, true), id -> !wiring.isIsolated(id)),
-                button("reconnect", id -> wiring.isolate(id, false), wiring::isIsolated),
-                button("lie", id -> order(id, Order.LIE), id -> obeys(id) && areAllHonest()),
-                button("reform", id -> order(id, Order.TELL_THE_TRUTH), id -> obeys(id) && isLying(id)),
-                button("corrupt", id -> order(id, Order.ALTER_THE_STATE), id -> obeys(id) && areAllHonest()));
+                button("kill", this::kill, running),
+                button("start", this::start, unless(this::runs, "it is running")),
+                button("pause", id -> pause(id, true), running, awake),
+                button("resume", id -> pause(id, false), unless(id -> !isPaused(id), "it is not paused")),
+                button("isolate", id -> wiring.isolate(id, true), unless(wiring::isIsolated, "it is isolated")),
+                button(
+                        "reconnect",
+                        id -> wiring.isolate(id, false),
+                        unless(id -> !wiring.isIsolated(id), "it is not isolated")),
+                button("lie", order(Order.LIE), running, awake, alone),
+                button(
+                        "reform",
+                        order(Order.TELL_THE_TRUTH),
+                        running,
+                        awake,
+                        unless(id -> !tampering.isToldToLie(id), "it was not told to lie")),
+                button("corrupt", order(Order.ALTER_THE_STATE), running, awake, alone));
     }
 
-    /** A second liar would exceed what the cluster tolerates, and could get the honest replicas marked. */
-    private boolean areAllHonest() {
-        return Stream.concat(toldToLie.stream(), caughtLying.keySet().stream()).noneMatch(ReplicaProcess::isAlive);
+    private static Precondition unless(Predicate<ReplicaId> prevents, String obstacle) {
+        return id -> prevents.test(id) ? Optional.of(obstacle) : Optional.empty();
     }
 
-    /** Notes whether a replica's answer differed from the accepted one. */
-    void onAnswer(ReplicaId id, String answer, String accepted) {
-        if (!answer.equals(accepted)) {
-            caughtLying.put(cluster.replica(id), "answers " + answer + "; the client accepts " + accepted);
-        } else {
-            caughtLying.remove(cluster.replica(id));
-        }
+    private Action button(String name, Consumer<ReplicaId> act, Precondition... needs) {
+        Precondition all = id -> isEnabled
+                ? Stream.of(needs).flatMap(need -> need.obstacle(id).stream()).findFirst()
+                : Optional.of("the cluster is starting");
+        return new Action(name, act, all);
     }
 
-    private Action button(String name, Consumer<ReplicaId> act, Predicate<ReplicaId> applies) {
-        return new Action(name, act, id -> isEnabled && applies.test(id));
+    private Consumer<ReplicaId> order(Order order) {
+        return id -> tampering.order(id, cluster.replica(id), order);
+    }
+
+    Tampering tampering() {
+        return tampering;
     }
 
     List<String> conditions(ReplicaId id) {
@@ -78,10 +88,7 @@ final class Faults {
         if (cluster.replica(id) != null && !runs(id)) {
             conditions.add("killed");
         }
-        String lie = runs(id) ? caughtLying.get(cluster.replica(id)) : null;
-        if (lie != null) {
-            conditions.add("liar: " + lie);
-        }
+        tampering.conditionOf(id).ifPresent(conditions::add);
         if (isPaused(id)) {
             conditions.add("paused");
         }
@@ -100,28 +107,6 @@ final class Faults {
         return runs(id) && paused.contains(cluster.replica(id));
     }
 
-    private boolean obeys(ReplicaId id) {
-        return runs(id) && !isPaused(id);
-    }
-
-    private boolean isLying(ReplicaId id) {
-        return toldToLie.contains(cluster.replica(id));
-    }
-
-    private synchronized void order(ReplicaId id, Order order) {
-        ReplicaProcess process = cluster.replica(id);
-        try {
-            order.giveTo(process);
-        } catch (IOException e) {
-            throw new IllegalStateException(id + " is not running", e);
-        }
-        if (order == Order.LIE) {
-            toldToLie.add(process);
-        } else if (order == Order.TELL_THE_TRUTH) {
-            toldToLie.remove(process);
-        }
-    }
-
     private synchronized void pause(ReplicaId id, boolean isPaused) {
         ReplicaProcess process = cluster.replica(id);
         try {
@@ -136,10 +121,16 @@ final class Faults {
         }
     }
 
+    private synchronized void kill(ReplicaId id) {
+        cluster.replica(id).kill();
+        tampering.onEnded(id);
+    }
+
     /** Does nothing if the replica runs, as after a double click. */
     synchronized void start(ReplicaId id) {
         try {
             if (!runs(id)) {
+                tampering.onEnded(id);
                 cluster.start(id, wiring.folder(id.value()));
             }
         } catch (IOException e) {

@@ -1,7 +1,6 @@
 package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.BftClient;
-import dev.quorate.core.ClusterConfig.ReplicaInfo;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.monitor.Dashboard;
 import dev.quorate.operator.cli.CliException;
@@ -16,10 +15,10 @@ import dev.quorate.sample.kv.cli.local.Wiring;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,9 +36,7 @@ import picocli.CommandLine.Spec;
 public final class PlayCommand implements Callable<Integer> {
     private static final long PAUSE_MILLIS = 10;
     private static final int KEYS = 1000;
-    private static final int WRITES_BETWEEN_QUESTIONS = 8;
-
-    private final Set<ReplicaId> asked = ConcurrentHashMap.newKeySet();
+    private static final int CALLS_PER_READ = 8;
 
     @Spec
     private CommandSpec spec;
@@ -78,43 +75,40 @@ public final class PlayCommand implements Callable<Integer> {
             cluster.setProgram(TamperedReplica.class.getName(), Balance.REPLICA_OPTIONS);
             cluster.config().replicas().forEach(replica -> faults.start(replica.id()));
             cluster.awaitReady(watcher);
-            try (KvClient kv = cluster.folder().connect(cluster.config(), 0)) {
+            try (KvClient kv = cluster.folder().connect(cluster.config(), 0);
+                    KvClient auditor = cluster.folder().connect(cluster.config(), 0)) {
                 new Balance(kv).open().join();
                 faults.enable();
                 progress.end();
                 spec.commandLine()
                         .getOut()
                         .println("Open " + HttpAddress.url(dashboard.address()) + " and press the buttons");
-                write(kv, faults);
+                call(kv, new Balance(auditor), faults.tampering(), dashboard::report);
             }
         }
     }
 
-    /** One write after the other, whatever becomes of it. */
-    private void write(KvClient kv, Faults faults) throws InterruptedException {
-        for (long i = 0; ; i++) {
-            try {
-                kv.put(Balance.text("key-" + i % KEYS), Balance.text("value-" + i))
-                        .join();
-                if (i % WRITES_BETWEEN_QUESTIONS == 0) {
-                    compareAnswers(kv, faults);
-                }
-            } catch (CompletionException e) {
-                // Too many replicas are down: that is what this is for.
+    /**
+     * Makes one call after the other, whatever becomes of it, and questions the replica that was tampered with. Each has a connection of
+     * its own, and neither waits for the other.
+     */
+    private static void call(KvClient kv, Balance audited, Tampering tampering, Consumer<String> log)
+            throws InterruptedException {
+        CompletableFuture<?> call = CompletableFuture.completedFuture(null);
+        CompletableFuture<?> questions = call;
+        for (long calls = 0; ; Thread.sleep(PAUSE_MILLIS)) {
+            if (call.isDone()) {
+                call = ++calls % CALLS_PER_READ == 0
+                        ? new Balance(kv).accepted()
+                        : kv.put(Balance.text("key-" + calls % KEYS), Balance.text("value-" + calls));
             }
-            Thread.sleep(PAUSE_MILLIS);
-        }
-    }
-
-    /** Does not wait for single replicas, which may be down, and asks each only one question at a time. */
-    private void compareAnswers(KvClient kv, Faults faults) {
-        Balance balance = new Balance(kv);
-        String accepted = balance.accepted().join();
-        for (ReplicaInfo replica : kv.bft().cluster().replicas()) {
-            if (asked.add(replica.id())) {
-                var _ = balance.accordingTo(replica.id())
-                        .thenAccept(answer -> faults.onAnswer(replica.id(), answer, accepted))
-                        .whenComplete((done, failure) -> asked.remove(replica.id()));
+            Optional<ReplicaId> suspect = tampering.replica();
+            if (questions.isDone() && suspect.isPresent()) {
+                ReplicaId id = suspect.get();
+                questions = audited.accordingTo(id)
+                        .thenAccept(answer -> tampering.onAnswer(id, answer, log))
+                        .thenCompose(_ -> audited.ordersUndoneBy(id))
+                        .thenAccept(undone -> undone.ifPresent(orders -> tampering.onUndone(id, orders, log)));
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.sample.kv.cli.demo;
 
 import dev.quorate.core.ClientId;
 import dev.quorate.core.KeyRange;
+import dev.quorate.core.Limit;
 import dev.quorate.core.Operation;
 import dev.quorate.core.ReadResult;
 import dev.quorate.core.ReplicatedService;
@@ -22,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -46,8 +48,17 @@ public final class TamperedReplica extends ForwardingService {
     private static final Bytes FORGERY =
             Bytes.wrap(OperationFormat.encode(new KvOperation.Put(Balance.KEY, FALSE_BALANCE)));
 
+    private static final Bytes AUDIT = Bytes.wrap(OperationFormat.encode(new KvOperation.Get(Balance.AUDIT)));
+
+    private final AtomicInteger obeyed = new AtomicInteger();
     private final AtomicBoolean mustAlter = new AtomicBoolean();
     private volatile boolean lies;
+
+    /**
+     * A false result of an ordered call is part of the state, and may be left from an earlier process. The replica cannot pass this
+     * position without having replaced it.
+     */
+    private long taintedUntil = Long.MAX_VALUE;
 
     private TamperedReplica(ReplicatedService store) {
         super(store);
@@ -59,7 +70,8 @@ public final class TamperedReplica extends ForwardingService {
                 "quorate.vouchFor", TamperedReplica.class.getName()); // It differs from its peers on purpose.
         TamperedReplica tampered = new TamperedReplica(new KvFolder(Path.of(args[1])).store());
         Schedulers.runAside("orders", tampered::obeyUntilEndOfInput);
-        String[] others = Stream.of(args)
+        // A replay does not repeat the tampering.
+        String[] others = Stream.concat(Stream.of(args), Stream.of("--accept-changed-results"))
                 .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
                 .toArray(String[]::new);
         System.exit(OperatorCommand.execute("tampered-kv", () -> tampered, others));
@@ -73,6 +85,7 @@ public final class TamperedReplica extends ForwardingService {
                     case TELL_THE_TRUTH -> lies = false;
                     case ALTER_THE_STATE -> mustAlter.set(true);
                 }
+                obeyed.incrementAndGet();
             }
         } catch (IOException e) {
             // Whoever started this process is gone all the same.
@@ -90,13 +103,33 @@ public final class TamperedReplica extends ForwardingService {
         if (mustAlter.getAndSet(false)) {
             super.execute(Operation.of(operation.client(), operation.sequenceNumber(), FORGERY, operation.rules()));
         }
-        return liesTo(operation) ? LIE.toArray() : super.execute(operation);
+        boolean isLie = liesTo(operation);
+        if (isLie || taintedUntil == Long.MAX_VALUE) {
+            taintedUntil = operation.sequenceNumber().value()
+                    + operation.rules().limits().get(Limit.WINDOW);
+        }
+        return isLie ? LIE.toArray() : super.execute(operation);
     }
 
     @Override
     public ReadResult read(Operation operation) throws Exception {
+        if (operation.bytes().equals(AUDIT)) {
+            return ReadResult.of(ResultFormat.encode(new KvResult.Value(audit(operation))));
+        }
         ReadResult truth = super.read(operation);
         return liesTo(operation) ? ReadResult.of(LIE.toArray(), operation.sequenceNumber()) : truth;
+    }
+
+    /** See {@link Balance#ordersUndoneBy}. */
+    private Optional<Bytes> audit(Operation now) throws Exception {
+        int orders = obeyed.get(); // First, so that the effects of these orders are seen below.
+        byte[] stored = super.read(Operation.of(now.client(), now.sequenceNumber(), QUESTION, now.rules()))
+                .value();
+        boolean isTampered = lies
+                || mustAlter.get()
+                || Bytes.wrap(stored).equals(LIE)
+                || now.sequenceNumber().value() < taintedUntil;
+        return isTampered ? Optional.empty() : Optional.of(Balance.text(String.valueOf(orders)));
     }
 
     private boolean liesTo(Operation operation) {
