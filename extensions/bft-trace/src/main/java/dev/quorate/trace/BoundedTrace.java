@@ -76,7 +76,7 @@ public final class BoundedTrace implements TraceRecorder {
                 }
             }
             case FAULT_ENDS, COMPLETED, GAVE_UP -> standing.remove(subjectOf(old));
-            case EXECUTED, COMMITTED, CHECKPOINT, TIMER, VIOLATION, NOTE -> {}
+            case SUBMITTED, EXECUTED, COMMITTED, CHECKPOINT, TIMER, VIOLATION, NOTE -> {}
         }
     }
 

@@ -18,7 +18,7 @@ import tools.jackson.core.exc.JacksonIOException;
 final class TraceData {
     private static final long ABSENT = -1;
     private static final String[] ARROW_COLUMNS = {
-        "sent", "end", "outcome", "from", "to", "type", "view", "seq", "text", "sentIndex", "endIndex"
+        "sent", "end", "outcome", "from", "to", "type", "view", "seq", "text", "calls", "sentIndex", "endIndex"
     };
     private static final String[] MARK_COLUMNS = {"at", "step", "node", "view", "seq", "subject", "text", "index"};
 
@@ -111,6 +111,7 @@ final class TraceData {
                 orAbsent(message.view()),
                 orAbsent(message.sequenceNumber()),
                 text(message.description()),
+                text(String.join("\n", message.calls())),
                 sentIndex,
                 endIndex);
     }

@@ -45,7 +45,7 @@ public sealed interface TraceEvent {
         COMMITTED("commits"),
         VIEW_ENTERED("enters its view"),
         CHECKPOINT("takes a checkpoint"),
-        CRASHED("crashes"),
+        CRASHED("goes down"),
         RESTARTED("restarts"),
         PAUSED("pauses"),
         RESUMED("goes on"),
@@ -53,6 +53,12 @@ public sealed interface TraceEvent {
         FAULT_BEGINS("has a fault begin"),
         FAULT_ENDS("has a fault end"),
         INVOKED("is asked for an operation"),
+        /**
+         * The description is the call's name in {@link TraceMessage#calls}. A call may have several.
+         *
+         * @since 3.0
+         */
+        SUBMITTED("sends a call"),
         COMPLETED("has the result"),
         GAVE_UP("gives up"),
         VIOLATION("VIOLATES AN INVARIANT"),

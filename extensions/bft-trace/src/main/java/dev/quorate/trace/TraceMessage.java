@@ -2,8 +2,19 @@ package dev.quorate.trace;
 
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.View;
+import dev.quorate.core.message.Batch;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MinCommit;
+import dev.quorate.core.message.MinPrepare;
+import dev.quorate.core.message.PrePrepare;
+import dev.quorate.core.message.Read;
+import dev.quorate.core.message.ReadReply;
+import dev.quorate.core.message.Reply;
+import dev.quorate.core.message.Request;
+import dev.quorate.core.message.RequestId;
 import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -14,6 +25,7 @@ import java.util.OptionalLong;
  * @param view the message's view, if any
  * @param sequenceNumber the message's position, if any
  * @param description a short, human-readable description
+ * @param calls names the requests and reads that it carries or answers. Since 3.0
  */
 public record TraceMessage(
         long id,
@@ -22,19 +34,34 @@ public record TraceMessage(
         String type,
         OptionalLong view,
         OptionalLong sequenceNumber,
-        String description) {
+        String description,
+        List<String> calls) {
 
     /** The maximum length of a description, in characters. Longer ones are truncated. */
     public static final int MAX_DESCRIPTION = 240;
 
     public TraceMessage {
         description = shortened(description);
+        calls = List.copyOf(calls);
+    }
+
+    /** Creates a message that concerns no call. */
+    public TraceMessage(
+            long id,
+            TraceNode from,
+            TraceNode to,
+            String type,
+            OptionalLong view,
+            OptionalLong sequenceNumber,
+            String description) {
+        this(id, from, to, type, view, sequenceNumber, description, List.of());
     }
 
     /** Creates the trace of a protocol message, using its {@code toString()} as the description. */
     public static TraceMessage of(long id, TraceNode from, TraceNode to, Message message) {
-        Object view = component(message, View.class, "view");
-        Object position = component(message, SequenceNumber.class, "sequenceNumber");
+        Message subject = message instanceof MinCommit commit ? commit.prepare() : message;
+        Object view = component(subject, View.class, "view");
+        Object position = component(subject, SequenceNumber.class, "sequenceNumber");
         return new TraceMessage(
                 id,
                 from,
@@ -42,7 +69,37 @@ public record TraceMessage(
                 message.type().name(),
                 view instanceof View v ? OptionalLong.of(v.number()) : OptionalLong.empty(),
                 position instanceof SequenceNumber s ? OptionalLong.of(s.value()) : OptionalLong.empty(),
-                message.toString());
+                message.toString(),
+                callsIn(subject));
+    }
+
+    /**
+     * Returns the {@link #calls} of a protocol message.
+     *
+     * @since 3.0
+     */
+    public static List<String> callsIn(Message message) {
+        return switch (message) {
+            case Request request -> List.of(nameOf(request.id()));
+            case Reply reply -> List.of(nameOf(reply.request()));
+            case Read read -> List.of("read " + read.id());
+            case ReadReply reply -> List.of("read " + reply.read());
+            case PrePrepare proposal -> namesIn(proposal.batch());
+            case MinPrepare proposal -> namesIn(proposal.batch());
+            default -> List.of();
+        };
+    }
+
+    private static List<String> namesIn(Optional<Batch> batch) {
+        return batch.stream()
+                .flatMap(whole -> whole.requests().stream())
+                .map(request -> nameOf(request.id()))
+                .toList();
+    }
+
+    /** Requests and reads are numbered apart. */
+    private static String nameOf(RequestId request) {
+        return "request " + request;
     }
 
     /**

@@ -103,8 +103,8 @@ class ArrowLayer extends Viewport {
     g.textAlign = "center";
     g.strokeStyle = this.colours.page;
     g.lineWidth = 4;
-    g.strokeText(text, 0, -7);
-    g.fillText(text, 0, -7);
+    g.strokeText(text, 0, -SPAN * 0.45);
+    g.fillText(text, 0, -SPAN * 0.45);
     g.restore();
   }
 
@@ -123,6 +123,12 @@ class ArrowLayer extends Viewport {
       const first = Math.hypot(px - x1, py - y1) < Math.hypot(px - x2, py - y2);
       near(d + 1, () => this.model.stepOfArrow(i, first && a.sentIndex[i] >= 0 ? ARROW.SENT : ARROW.ENDED));
     });
+    for (const span of this.model.bands.call) {
+      const bar = this.bar(span);
+      if (bar && px >= bar.left && px <= bar.left + bar.width && py >= bar.y && py <= bar.y + bar.height) {
+        near(0, () => this.model.stepOfMark.get(span.mark));
+      }
+    }
     const m = this.model.marks;
     this.model.forMarks(this.time(px) - slack, this.time(px) + slack, i => {
       const y = this.y(m.node[i]) + (SHAPE_OFFSET[this.model.stepNames[i]] || 0);

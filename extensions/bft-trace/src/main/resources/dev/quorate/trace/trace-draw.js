@@ -1,6 +1,6 @@
 // Draws everything but the messages.
 
-const FONT = "11px system-ui, 'DejaVu Sans', sans-serif";
+const FONT = `${REM * 11 / 16}px system-ui, 'DejaVu Sans', sans-serif`;
 
 class Diagram extends ArrowLayer {
   constructor(model, canvas) {
@@ -39,7 +39,7 @@ class Diagram extends ArrowLayer {
   }
 
   ticks(callback) {
-    const distance = tickDistance((this.to - this.from) / Math.max(2, (this.width - GUTTER) / 110));
+    const distance = tickDistance((this.to - this.from) / Math.max(2, (this.width - GUTTER) / (7 * REM)));
     for (let t = Math.ceil(this.from / distance) * distance; t <= this.to; t += distance) {
       if (t >= 0) { callback(t, this.x(t), distance); }
     }
@@ -64,13 +64,6 @@ class Diagram extends ArrowLayer {
       }
     }
     g.stroke();
-  }
-
-  /** The part of a span that is in sight, in pixels; undefined if none is. */
-  clipped(span) {
-    if (span.to < this.from || span.from > this.to || isNaN(this.laneY[span.node])) { return undefined; }
-    const left = Math.max(GUTTER, this.x(span.from));
-    return { left, width: Math.max(1.5, Math.min(this.width, this.x(span.to)) - left), y: this.y(span.node) };
   }
 
   drawViews(g) {
@@ -99,7 +92,7 @@ class Diagram extends ArrowLayer {
     g.lineJoin = "round";
     for (const { text, at } of this.labels) {
       if (at.width > g.measureText(text).width + 8) {
-        const y = at.y - BAND / 2 - 10;
+        const y = at.y - BAND / 2 - SPAN * 0.6;
         g.strokeText(text, at.left + 4, y);
         g.fillStyle = this.colours.soft;
         g.fillText(text, at.left + 4, y);
@@ -137,17 +130,12 @@ class Diagram extends ArrowLayer {
     }
   }
 
-  /** Faults lie above their lane, the network's on it; invocations lie on their client's lane, each in its row. */
   drawSpans(g, spans, colour) {
     const calls = spans === this.model.bands.call;
     for (const span of spans) {
-      const at = this.clipped(span);
-      if (!at || this.model.filter.steps.has(calls ? "INVOKED" : "FAULT_BEGINS")) { continue; }
-      const network = this.model.nodes[span.node].kind === "NETWORK";
-      const rows = (calls ? this.model.callRows : this.model.faultRows).get(span.node);
-      const height = calls ? Math.max(2, Math.min(SPAN, this.space * 0.6 / rows)) : SPAN - 3;
-      const y = calls ? at.y - height * rows / 2 + height * span.row
-        : network ? at.y + SPAN * span.row : at.y - BAND / 2 - 4 - SPAN * (span.row + 1);
+      const at = this.bar(span);
+      if (!at) { continue; }
+      const { y, height } = at;
       g.fillStyle = colour;
       g.globalAlpha = calls ? 0.35 : 0.25;
       g.fillRect(at.left, y, at.width - (calls && at.width > 3 ? 1 : 0), height - (calls && height > 4 ? 1 : 0));
@@ -156,7 +144,7 @@ class Diagram extends ArrowLayer {
         g.fillStyle = calls ? this.colours.danger : colour;
         g.fillRect(calls ? at.left + at.width - 2.5 : at.left, y, 2.5, height - (calls ? 1 : 0));
       }
-      if (height > 10) {
+      if (height > SPAN * 0.65) {
         this.label(g, this.spanText(span), at.left + 6, y + height / 2, at.width, this.colours.text);
       }
     }
@@ -182,7 +170,7 @@ class Diagram extends ArrowLayer {
       (dense && SMALL.has(this.model.stepNames[i]) ? drawSmall : drawShape)(g, this.colours, this.model.stepNames[i], x, y);
       if (count < 150 && m.seq[i] >= 0 && this.model.stepNames[i] === "EXECUTED") {
         g.fillStyle = this.colours.soft;
-        g.fillText("s=" + m.seq[i], x + 4, y + BAND / 2 + 8);
+        g.fillText("s=" + m.seq[i], x + 4, y + BAND / 2 + SPAN / 2);
       }
     });
   }
@@ -203,9 +191,9 @@ class Diagram extends ArrowLayer {
       const width = g.measureText(text).width + 12;
       const left = Math.min(x, this.width - width);
       g.fillStyle = this.colours.danger;
-      g.fillRect(left, this.height - 20, width, 18);
+      g.fillRect(left, this.height - SPAN - 4, width, SPAN + 2);
       g.fillStyle = this.colours.page;
-      g.fillText(text, left + 6, this.height - 11);
+      g.fillText(text, left + 6, this.height - SPAN / 2 - 3);
     }
   }
 
@@ -249,7 +237,7 @@ class Diagram extends ArrowLayer {
     g.fillStyle = this.colours.soft;
     g.textAlign = "center";
     this.ticks((t, x, distance) => {
-      if (x > GUTTER + 30 && x < this.width - 30) { g.fillText(tickLabel(t, distance), x, AXIS / 2); }
+      if (x > GUTTER + 2 * REM && x < this.width - 2 * REM) { g.fillText(tickLabel(t, distance), x, AXIS / 2); }
     });
     g.textAlign = "left";
   }
@@ -266,7 +254,7 @@ class Diagram extends ArrowLayer {
     for (const node of this.model.nodes) {
       if (isNaN(this.laneY[node.index])) { continue; }
       g.fillStyle = node.kind === "NETWORK" ? this.colours.soft : this.colours.text;
-      g.fillText(node.name, 12, this.y(node.index) + (node.kind === "NETWORK" ? SPAN / 2 - 1 : 0));
+      g.fillText(node.name, REM / 2, this.y(node.index) + (node.kind === "NETWORK" ? SPAN / 2 - 1 : 0));
     }
     g.restore();
   }

@@ -23,7 +23,8 @@ class TraceModel {
     this.findTypes();
     this.findBands();
     this.findSteps();
-    this.filter = { types: new Set(), steps: new Set(["TIMER"]), nodes: new Set(), from: -1, to: -1 };
+    this.findCalls();
+    this.filter = { types: new Set(), steps: new Set(["TIMER"]), nodes: new Set(), from: -1, to: -1, call: undefined };
     this.arrowShown = new Uint8Array(this.arrows.count);
     this.markShown = new Uint8Array(this.marks.count);
     this.applyFilter();
@@ -142,6 +143,37 @@ class TraceModel {
     this.violations = steps.filter(s => s.mark !== undefined && this.stepNames[s.mark] === "VIOLATION");
   }
 
+  /**
+   * The calls that each arrow and mark concerns, and the positions at which they were proposed. A name may be used again in a later
+   * epoch, so it stands for the call that was last sent under it. Without such a mark, each name is a call of its own.
+   */
+  findCalls() {
+    const { arrows: a, marks: m } = this;
+    const bySubject = new Map();
+    const byName = new Map();
+    const callIn = (calls, key, title) => calls.get(key) ?? calls.set(key, { title, positions: new Set(), from: Infinity, to: 0 }).get(key);
+    this.callsOfArrow = new Array(a.count);
+    this.callsOfMark = new Array(m.count).fill([]);
+    for (const step of this.steps) {
+      if (step.arrow !== undefined) {
+        const names = this.texts[a.calls[step.arrow]].split("\n").filter(name => name);
+        this.callsOfArrow[step.arrow] ??= names.map(name => callIn(byName, name, name));
+        if (a.seq[step.arrow] >= 0) { this.callsOf(step).forEach(call => call.positions.add(a.seq[step.arrow])); }
+      } else if (TraceModel.OF_CALLS.has(this.stepNames[step.mark])) {
+        const text = this.texts[m.text[step.mark]];
+        const call = callIn(bySubject, m.node[step.mark] + ":" + m.subject[step.mark], text);
+        this.callsOfMark[step.mark] = [call];
+        if (this.stepNames[step.mark] === "SUBMITTED") { byName.set(text, call); }
+      }
+      for (const call of this.callsOf(step)) {
+        call.from = Math.min(call.from, step.at);
+        call.to = step.at;
+      }
+    }
+  }
+
+  callsOf(step) { return step.mark === undefined ? this.callsOfArrow[step.arrow] : this.callsOfMark[step.mark]; }
+
   /** The step at one end of an arrow, or at its other end if that one is not part of the trace. */
   stepOfArrow(arrow, end) {
     return this.stepOfEnd.get(arrow * 2 + end) || this.stepOfEnd.get(arrow * 2 + 1 - end);
@@ -151,13 +183,18 @@ class TraceModel {
     const f = this.filter;
     const a = this.arrows;
     const ranged = f.from >= 0 || f.to >= 0;
-    const inRange = seq => !ranged || (seq >= 0 && seq >= f.from && (f.to < 0 || seq <= f.to));
+    const inRange = seq => seq >= 0 && seq >= f.from && (f.to < 0 || seq <= f.to);
+    // A call and its positions go together: what has no position of its own is judged by those of its calls, and the other way round.
+    const passes = (seq, calls) =>
+      (!ranged || (seq >= 0 ? inRange(seq) : calls.some(call => [...call.positions].some(inRange))))
+      && (!f.call || calls.includes(f.call) || f.call.positions.has(seq));
     for (let i = 0; i < a.count; i++) {
-      this.arrowShown[i] = inRange(a.seq[i]) && !f.types.has(a.type[i]) && !f.nodes.has(a.from[i]) && !f.nodes.has(a.to[i]) ? 1 : 0;
+      this.arrowShown[i] = passes(a.seq[i], this.callsOfArrow[i]) && !f.types.has(a.type[i])
+        && !f.nodes.has(a.from[i]) && !f.nodes.has(a.to[i]) ? 1 : 0;
     }
     for (let i = 0; i < this.marks.count; i++) {
       const always = TraceModel.ALWAYS.has(this.stepNames[i]);
-      this.markShown[i] = (always || inRange(this.marks.seq[i])) && !f.steps.has(this.stepNames[i])
+      this.markShown[i] = (always || passes(this.marks.seq[i], this.callsOfMark[i])) && !f.steps.has(this.stepNames[i])
         && !f.nodes.has(this.marks.node[i]) ? 1 : 0;
     }
   }
@@ -225,7 +262,8 @@ class TraceModel {
 }
 
 TraceModel.BLOCK = 256;
-/** Marks that a range of sequence numbers does not hide: they concern them all. */
+TraceModel.OF_CALLS = new Set(["INVOKED", "SUBMITTED", "COMPLETED", "GAVE_UP"]);
+/** Marks that neither a call nor a range of sequence numbers hides: they concern them all. */
 TraceModel.ALWAYS = new Set(["VIEW_ENTERED", "CRASHED", "RESTARTED", "PAUSED", "RESUMED", "FAULT_BEGINS", "FAULT_ENDS", "VIOLATION"]);
 
 function columns(source) {

@@ -92,6 +92,29 @@ class Page {
     this.panel.range(already ? -1 : seq, already ? -1 : seq);
   }
 
+  /** Shows only the messages of a call, and all of them. Without a call, shows the others again. */
+  follow(call) {
+    this.model.filter.call = call;
+    if (call) {
+      const margin = (call.to - call.from) * 0.05 + 1000;
+      this.diagram.show(call.from - margin, call.to + margin);
+    }
+    this.panel.showFollowed(call);
+    this.filterChanged();
+  }
+
+  onlyThisCall() {
+    const calls = this.diagram.selected ? this.model.callsOf(this.diagram.selected) : [];
+    this.follow(calls.length === 1 && calls[0] !== this.model.filter.call ? calls[0] : undefined);
+  }
+
+  /** A click selects a step, and follows the call whose bar or mark it is. */
+  choose(step, reveal) {
+    this.select(step, reveal);
+    const call = step?.mark === undefined ? undefined : this.model.callsOf(step)[0];
+    if (call && call !== this.model.filter.call) { this.follow(call); }
+  }
+
   nextViolation() {
     const at = this.diagram.selected ? this.diagram.selected.index : -1;
     const next = this.model.violations.find(step => step.index > at) || this.model.violations[0];
@@ -124,9 +147,9 @@ class Page {
       "+": () => this.zoom(0.6), "=": () => this.zoom(0.6), "-": () => this.zoom(1 / 0.6),
       a: () => this.move(-0.2), d: () => this.move(0.2),
       f: () => { this.diagram.fit(); this.redraw(); },
-      m: () => this.otherEnd(), s: () => this.onlyThisSequenceNumber(), v: () => this.nextViolation(),
+      m: () => this.otherEnd(), c: () => this.onlyThisCall(), s: () => this.onlyThisSequenceNumber(), v: () => this.nextViolation(),
       "?": () => document.getElementById("help").showModal(),
-      Escape: () => this.select(undefined, false),
+      Escape: () => { this.select(undefined, false); this.follow(undefined); },
     };
     const action = actions[event.key] || actions[event.key.toLowerCase()];
     if (action) {
@@ -146,6 +169,7 @@ class Page {
     on("zoom-in", () => this.zoom(0.6));
     on("zoom-out", () => this.zoom(1 / 0.6));
     on("fit", () => { this.diagram.fit(); this.redraw(); });
+    on("followed", () => { this.follow(undefined); this.canvas.focus(); });
     on("help-open", () => document.getElementById("help").showModal());
   }
 
@@ -178,7 +202,7 @@ class Page {
       }
     });
     this.canvas.addEventListener("pointerup", event => {
-      if (drag && !drag.moved) { this.select(this.diagram.hit(event.offsetX, event.offsetY), false); }
+      if (drag && !drag.moved) { this.choose(this.diagram.hit(event.offsetX, event.offsetY), false); }
       drag = undefined;
       this.canvas.classList.remove("moving");
     });
@@ -239,7 +263,7 @@ class Page {
     this.model.violations.forEach(step => g.fillRect(x(step.at) - 1, 2, 2, height - 4));
     g.font = FONT;
     g.fillStyle = colours.soft;
-    g.fillText("whole run", 12, height / 2 + 4);
+    g.fillText("whole run", REM / 2, height / 2 + 4);
     const left = Math.max(GUTTER, x(this.diagram.from));
     const right = Math.min(width, x(this.diagram.to));
     g.fillStyle = colours.types.PRE_PREPARE;
@@ -251,4 +275,4 @@ class Page {
   }
 }
 
-new Page(new TraceModel(JSON.parse(document.getElementById("data").textContent)));
+const page = new Page(new TraceModel(JSON.parse(document.getElementById("data").textContent)));

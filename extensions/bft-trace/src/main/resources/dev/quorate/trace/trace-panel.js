@@ -15,6 +15,14 @@ function button(text, onclick, properties = {}) {
   return element("button", { type: "button", onclick, ...properties }, text);
 }
 
+/** Replaces the children. If one had the keyboard's focus, the current one gets it, or else the button in the same place. */
+function refill(parent, children) {
+  const buttons = () => [...parent.querySelectorAll("button")];
+  const place = buttons().indexOf(document.activeElement);
+  parent.replaceChildren(...children);
+  if (place >= 0) { (parent.querySelector(".current") ?? buttons()[place] ?? document.getElementById("canvas")).focus(); }
+}
+
 class Panel {
   constructor(page) {
     this.page = page;
@@ -52,7 +60,7 @@ class Panel {
     const parent = document.getElementById(id);
     const all = entries.map(entry => entry.key);
     const refresh = () => {
-      parent.replaceChildren(...entries.map(entry => {
+      refill(parent, entries.map(entry => {
         const chip = button("", () => {
           hidden.has(entry.key) ? hidden.delete(entry.key) : hidden.add(entry.key);
           changed();
@@ -105,9 +113,9 @@ class Panel {
   select(step) {
     const parent = document.getElementById("details");
     if (!step) {
-      parent.replaceChildren(element("p", { class: "hint" }, "Click an event, or step through them with the arrow keys."));
+      refill(parent, [element("p", { class: "hint" }, "Click a call or an event, or step through them with the arrow keys.")]);
     } else {
-      parent.replaceChildren(...(step.mark === undefined ? this.arrowDetails(step) : this.markDetails(step)));
+      refill(parent, step.mark === undefined ? this.arrowDetails(step) : this.markDetails(step));
     }
     this.fillLog(step);
   }
@@ -131,7 +139,7 @@ class Panel {
       this.text(this.model.texts[a.text[i]]),
       element("div", { class: "buttons" },
         button(step.end === ARROW.SENT ? "Its end (M)" : "Its sending (M)", () => this.page.otherEnd()),
-        ...this.rangeButtons(a.seq[i])),
+        ...this.filterButtons(step, a.seq[i])),
     ];
   }
 
@@ -147,7 +155,7 @@ class Panel {
       element("h3", { class: name === "VIOLATION" ? "danger" : "" }, this.model.nodes[m.node[i]].name + " " + this.model.stepWords.get(name)),
       this.table(rows),
       this.text(this.model.texts[m.text[i]]),
-      element("div", { class: "buttons" }, ...this.rangeButtons(m.seq[i])),
+      element("div", { class: "buttons" }, ...this.filterButtons(step, m.seq[i])),
     ];
   }
 
@@ -157,8 +165,15 @@ class Panel {
 
   text(text) { return text ? element("pre", {}, text) : ""; }
 
-  rangeButtons(seq) {
-    return seq < 0 ? [] : [button(`Only s=${seq} (S)`, () => this.page.onlyThisSequenceNumber())];
+  filterButtons(step, seq) {
+    return [
+      this.model.callsOf(step).length === 1 ? button("Only this call (C)", () => this.page.onlyThisCall()) : "",
+      seq >= 0 ? button(`Only s=${seq} (S)`, () => this.page.onlyThisSequenceNumber()) : "",
+    ];
+  }
+
+  showFollowed(call) {
+    Object.assign(document.getElementById("followed"), { hidden: !call, textContent: call ? `Only “${call.title}” ✕` : "" });
   }
 
   /** What happened just before and after, among what the filters let through. */
@@ -167,13 +182,12 @@ class Panel {
     const after = [];
     for (let s = this.model.next(step, -1); step && s && before.length < 6; s = this.model.next(s, -1)) { before.unshift(s); }
     for (let s = this.model.next(step, 1); s && after.length < (step ? 6 : 12); s = this.model.next(s, 1)) { after.push(s); }
-    document.getElementById("log").replaceChildren(...[...before, ...(step ? [step] : []), ...after].map(s => {
+    refill(document.getElementById("log"), [...before, ...(step ? [step] : []), ...after].map(s => {
       const violation = s.mark !== undefined && this.model.stepNames[s.mark] === "VIOLATION";
-      const sentence = this.model.sentence(s);
       return element("li", {}, element("button", {
-        type: "button", title: sentence.slice(0, 400), onclick: () => this.page.select(s, true),
+        type: "button", onclick: () => this.page.choose(s, true),
         class: (s === step ? "current " : "") + (violation ? "danger" : ""),
-      }, element("time", {}, (s.at / 1e6).toFixed(3)), element("span", {}, sentence)));
+      }, element("time", {}, (s.at / 1e6).toFixed(3) + " ms"), element("span", {}, this.model.sentence(s))));
     }));
   }
 }

@@ -2,13 +2,13 @@
 
 /** In the order of the legend. */
 const STEP_SHAPES = ["COMMITTED", "EXECUTED", "CHECKPOINT", "VIEW_ENTERED", "TIMER", "CRASHED", "RESTARTED", "PAUSED",
-  "RESUMED", "FAULT_BEGINS", "FAULT_ENDS", "INVOKED", "COMPLETED", "GAVE_UP", "NOTE", "VIOLATION"];
+  "RESUMED", "FAULT_BEGINS", "FAULT_ENDS", "INVOKED", "SUBMITTED", "COMPLETED", "GAVE_UP", "NOTE", "VIOLATION"];
 
 /** How far below the lane a mark is drawn, in pixels, so that those that often coincide do not hide each other. */
 const SHAPE_OFFSET = { COMMITTED: -6, EXECUTED: 4, TIMER: -14, NOTE: -14 };
 
 /** Where marks are many, these become mere ticks. */
-const SMALL = new Set(["COMMITTED", "EXECUTED", "CHECKPOINT", "TIMER", "INVOKED", "COMPLETED", "GAVE_UP", "NOTE"]);
+const SMALL = new Set(["COMMITTED", "EXECUTED", "CHECKPOINT", "TIMER", "INVOKED", "SUBMITTED", "COMPLETED", "GAVE_UP", "NOTE"]);
 
 function drawSmall(g, colours, step, x, laneY) {
   const calls = step === "INVOKED" || step === "COMPLETED";
@@ -20,9 +20,9 @@ function drawSmall(g, colours, step, x, laneY) {
 
 const MARK_NAMES = {
   COMMITTED: "committed", EXECUTED: "executed", CHECKPOINT: "checkpoint", VIEW_ENTERED: "view entered", TIMER: "timer",
-  CRASHED: "crash", RESTARTED: "restart", PAUSED: "paused", RESUMED: "resumed", FAULT_BEGINS: "fault begins",
-  FAULT_ENDS: "fault ends", INVOKED: "invoked", COMPLETED: "completed", GAVE_UP: "gave up", NOTE: "note",
-  VIOLATION: "violation",
+  CRASHED: "down", RESTARTED: "restart", PAUSED: "paused", RESUMED: "resumed", FAULT_BEGINS: "fault begins",
+  FAULT_ENDS: "fault ends", INVOKED: "invoked", SUBMITTED: "sent", COMPLETED: "completed", GAVE_UP: "gave up",
+  NOTE: "note", VIOLATION: "violation",
 };
 
 function shapeColour(colours, step) {
@@ -33,7 +33,7 @@ function shapeColour(colours, step) {
     case "CRASHED": case "VIOLATION": case "GAVE_UP": return colours.danger;
     case "RESTARTED": case "RESUMED": return colours.good;
     case "FAULT_BEGINS": case "FAULT_ENDS": return colours.fault;
-    case "INVOKED": case "COMPLETED": return colours.call;
+    case "INVOKED": case "SUBMITTED": case "COMPLETED": return colours.call;
     default: return colours.soft;
   }
 }

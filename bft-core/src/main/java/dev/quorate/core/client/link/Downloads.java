@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -35,8 +36,12 @@ import java.util.TreeMap;
 public final class Downloads {
     private static final ClientTimer TIMER = new ClientTimer(ClientTimer.Kind.DOWNLOADS, 0);
 
-    /** A call that waits for an answer. */
-    public record Awaited(long sentAt, long deadline) {}
+    /** A call that waits for an answer. A watch that calls share has no ticket. */
+    public record Awaited(OptionalLong ticket, long sentAt, long deadline) {
+        public Awaited(long ticket, long sentAt, long deadline) {
+            this(OptionalLong.of(ticket), sentAt, deadline);
+        }
+    }
 
     /** Knows which calls are open. */
     public interface Awaiting {

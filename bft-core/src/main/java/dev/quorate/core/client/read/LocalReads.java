@@ -251,7 +251,7 @@ public final class LocalReads {
     }
 
     public Optional<Downloads.Awaited> awaiting(RequestId id) {
-        return find(id).map(read -> new Downloads.Awaited(read.beganAt, read.call.timesOutAt()));
+        return find(id).map(read -> new Downloads.Awaited(read.call.ticket(), read.beganAt, read.call.timesOutAt()));
     }
 
     /** Whether a part claims to answer a local read that went to another replica. It must not displace the real one. */

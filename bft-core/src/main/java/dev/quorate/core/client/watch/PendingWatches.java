@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -213,7 +214,8 @@ final class PendingWatches {
     /** A watch has no deadline, so the session's calls take priority over its reports. */
     Optional<Downloads.Awaited> awaiting(RequestId id) {
         return isOwn(id) && open.containsKey(id.number())
-                ? Optional.of(new Downloads.Awaited(open.get(id.number()).openedAt, times.now() + NO_DEADLINE_NANOS))
+                ? Optional.of(new Downloads.Awaited(
+                        OptionalLong.empty(), open.get(id.number()).openedAt, times.now() + NO_DEADLINE_NANOS))
                 : Optional.empty();
     }
 

@@ -366,7 +366,7 @@ public final class FaultInjector {
 
     private void restart(SimReplica replica, boolean withDisk) {
         if (!replica.isUp()) {
-            world.note(SimEvent.Happened.RESTART, replica.id(), withDisk ? "restarts" : "restarts without its disk");
+            world.note("replica restarts", replica.id(), withDisk ? "restarts" : "restarts without its disk");
             replica.restart(withDisk);
             for (Peer other : everybody) {
                 if (!other.equals(replica.peer())) {

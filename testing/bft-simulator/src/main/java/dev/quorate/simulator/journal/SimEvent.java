@@ -84,8 +84,8 @@ public sealed interface SimEvent {
      */
     record Happened(long atNanos, String kind, Object who, String what) implements SimEvent {
         // The kinds that have their own mark in a trace.
-        public static final String CRASH = "replica crashes";
-        public static final String RESTART = "replica restarts";
+        public static final String DOWN = "replica goes down";
+        public static final String UP = "replica comes up again";
         public static final String PAUSE = "replica pauses";
         public static final String RESUMPTION = "replica resumes";
         public static final String VIOLATION = "violation";

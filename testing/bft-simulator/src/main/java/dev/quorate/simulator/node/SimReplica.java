@@ -55,6 +55,8 @@ public final class SimReplica implements SimNetwork.Node {
     /** So many things that waited for a paused replica are worth counting. */
     private static final int MUCH = 1_000;
 
+    private static final String CRASH = "replica crashes";
+
     private final World world;
     private final ReplicaId id;
     private final Peer peer;
@@ -89,6 +91,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** The boot of its machine in which it ran last. */
     private String lastBoot = "";
 
+    private boolean hasBeenDown;
     private boolean paused;
     /** How often it was paused or resumed: whether it still works on what had piled up. */
     private long pauses;
@@ -289,6 +292,9 @@ public final class SimReplica implements SimNetwork.Node {
         if (lived && (isNewlyDamaged || !disk.bootId().equals(lastBoot))) {
             show(new Observation.PowerLost(world.now(), id));
         }
+        if (hasBeenDown) {
+            world.note(SimEvent.Happened.UP, id, "is up");
+        }
         lastBoot = disk.bootId();
         isNewlyDamaged = durability == Durability.MEMORY;
         process.start();
@@ -297,6 +303,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Only a disk that fails or was damaged may keep a correct replica from starting. */
     private void refused(Exception cause) {
         world.note("replica cannot start", id, "cannot start: " + cause.getMessage());
+        noteDown();
         map.onEnded();
         disk.kill();
         boolean diskFailed = cause instanceof StoreException store && store.reason() == StoreException.Reason.FAILED;
@@ -376,7 +383,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Stops it at once. */
     public void crash(Ending ending) {
         if (process != null) {
-            world.note(SimEvent.Happened.CRASH, id, "crashes: " + ending);
+            world.note(CRASH, id, "crashes: " + ending);
             end(ending);
         }
     }
@@ -390,7 +397,7 @@ public final class SimReplica implements SimNetwork.Node {
     /** Stops it at once, by the worst loss of power. */
     public void loseAllUnsynced() {
         if (process != null) {
-            world.note(SimEvent.Happened.CRASH, id, "crashes, and loses all that it has not synced");
+            world.note(CRASH, id, "crashes, and loses all that it has not synced");
             end(Ending.KILLED);
             disk.loseAllUnsynced();
         }
@@ -441,11 +448,17 @@ public final class SimReplica implements SimNetwork.Node {
         if (watched) {
             world.situations().stopped(id);
         }
+        noteDown();
         process.kill();
         process = null;
         paused = false;
         backlog.clear();
         endDisk(ending);
+    }
+
+    private void noteDown() {
+        world.note(SimEvent.Happened.DOWN, id, "is down");
+        hasBeenDown = true;
     }
 
     private Ending ending() {

@@ -171,6 +171,9 @@ public sealed interface Observation {
     /** A correct client signed this request. */
     record Submitted(long atNanos, RequestId request, Bytes operation) implements Observation {}
 
+    /** A correct client sends a request or a read for an invocation, perhaps again. */
+    record SentFor(long atNanos, ClientId client, long ticket, Message message) implements Observation {}
+
     /** A correct client signed a request that the replicas answer themselves: for a change, or for a checkpoint. */
     record SubmittedToReplicas(long atNanos, RequestId request) implements Observation {}
 

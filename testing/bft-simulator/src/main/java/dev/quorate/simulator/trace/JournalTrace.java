@@ -89,8 +89,8 @@ public final class JournalTrace {
 
     private void happened(SimEvent.Happened happened) {
         NodeStep step = switch (happened.kind()) {
-            case SimEvent.Happened.CRASH -> NodeStep.CRASHED;
-            case SimEvent.Happened.RESTART -> NodeStep.RESTARTED;
+            case SimEvent.Happened.DOWN -> NodeStep.CRASHED;
+            case SimEvent.Happened.UP -> NodeStep.RESTARTED;
             case SimEvent.Happened.PAUSE -> NodeStep.PAUSED;
             case SimEvent.Happened.RESUMPTION -> NodeStep.RESUMED;
             case SimEvent.Happened.VIOLATION -> NodeStep.VIOLATION;
@@ -114,6 +114,9 @@ public final class JournalTrace {
                     .at(c.sequenceNumber()));
         } else if (observation instanceof Observation.Invoked i) {
             client(at, i.client(), NodeStep.INVOKED, i.ticket(), inWords(i.operation()));
+        } else if (observation instanceof Observation.SentFor s) {
+            TraceMessage.callsIn(s.message())
+                    .forEach(name -> client(at, s.client(), NodeStep.SUBMITTED, s.ticket(), name));
         } else if (observation instanceof Observation.Completed c) {
             client(at, c.client(), NodeStep.COMPLETED, c.ticket(), c.result().toString());
         } else if (observation instanceof Observation.GaveUp g) {

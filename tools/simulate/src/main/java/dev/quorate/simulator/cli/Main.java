@@ -186,6 +186,9 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (trace != null) {
+            TraceFile.requireWritable(trace);
+        }
         return run(range());
     }
 

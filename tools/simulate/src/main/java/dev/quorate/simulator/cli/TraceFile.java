@@ -7,6 +7,7 @@ import dev.quorate.simulator.trace.JournalTrace;
 import dev.quorate.trace.BoundedTrace;
 import dev.quorate.trace.HtmlTrace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,6 +21,17 @@ final class TraceFile {
 
     static BoundedTrace recorder() {
         return new BoundedTrace(MAX_EVENTS);
+    }
+
+    /** To be called before a run, which may take long. */
+    static void requireWritable(Path file) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (Files.isDirectory(file)
+                || !Files.isDirectory(directory)
+                || !Files.isWritable(Files.exists(file) ? file : directory)) {
+            throw new IllegalArgumentException(
+                    "cannot write " + file + ": give --trace a file in a directory that exists and is writable");
+        }
     }
 
     static void write(Simulation simulation, long seed, Path file) throws IOException {

@@ -90,6 +90,19 @@ final class MainTest {
     }
 
     @Test
+    void refusesADiagramThatItCannotWriteBeforeItRuns(@TempDir Path directory) {
+        assertThat(simulate(
+                        "--seed",
+                        "1",
+                        "--trace",
+                        directory.resolve("missing/run.html").toString()))
+                .isEqualTo(2);
+        assertThat(err.toString()).hasLineCount(1).contains("a directory that exists");
+        assertThat(simulate("--seed", "1", "--trace", directory.toString())).isEqualTo(2);
+        assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
     void refusesWhatMakesNoSense() {
         assertThat(simulate("--seeds", "5..1")).isEqualTo(2);
         assertThat(simulate("--seeds", "a..b")).isEqualTo(2);

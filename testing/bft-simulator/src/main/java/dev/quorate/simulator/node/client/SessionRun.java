@@ -16,6 +16,8 @@ import dev.quorate.core.message.ClientMessage;
 import dev.quorate.core.message.FetchBackup;
 import dev.quorate.core.message.Handover;
 import dev.quorate.core.message.Message;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.Read;
 import dev.quorate.core.message.Request;
 import dev.quorate.core.message.RequestId;
 import dev.quorate.core.message.Result;
@@ -457,12 +459,23 @@ public final class SessionRun {
         listener.ended(ticket, Optional.of(result));
     }
 
+    private void sentFor(MessageType answer, RequestId id, Message sent) {
+        core().protocol()
+                .ticketOf(answer, id)
+                .ifPresent(ticket -> checkers.accept(new Observation.SentFor(world.now(), client, ticket, sent)));
+    }
+
     private void submitted(Verified<? extends ClientMessage> sent) {
-        if (sent.message() instanceof Request message && !message.id().isQuestion() && submitted.add(message.id())) {
+        if (sent.message() instanceof Read read) {
+            sentFor(MessageType.READ_REPLY, read.id(), read);
+        } else if (sent.message() instanceof Request message
+                && !message.id().isQuestion()
+                && submitted.add(message.id())) {
             if (!message.isForService()) {
                 world.changes().add(message.id());
                 checkers.accept(new Observation.SubmittedToReplicas(world.now(), message.id()));
             } else {
+                sentFor(MessageType.REPLY, message.id(), message);
                 checkers.accept(new Observation.Submitted(world.now(), message.id(), message.operation()));
             }
         }
