@@ -241,7 +241,7 @@ public final class HostedObjects {
     public ReadResult read(Operation operation, StateMap state) throws Exception {
         Optional<PageRead> page = PageRead.of(operation);
         if (page.isPresent()) {
-            return stamped(answer(page.get(), operation, state), all());
+            return stamped(answer(page.get(), operation, state), all(), operation);
         }
         Call call = admit(operation, state, CallMode.FAST_READ);
         if (!call.signature().isReadOnly()) {
@@ -249,20 +249,21 @@ public final class HostedObjects {
         }
         Stream<HostedObject> target = Stream.of(targets.get(call.signature()));
         try {
-            return stamped(run(call, operation, state, CallMode.FAST_READ), target);
+            return stamped(run(call, operation, state, CallMode.FAST_READ), target, operation);
         } catch (HostedObject.Declared e) {
-            return stamped(e.reply, target);
+            return stamped(e.reply, target, operation);
         }
     }
 
     /** A reader knows which entries it has read, so writes to others leave its stamp alone. Plain fields count as a whole. */
-    private ReadResult stamped(byte[] reply, Stream<HostedObject> reached) {
+    private ReadResult stamped(byte[] reply, Stream<HostedObject> reached, Operation read) {
         SequenceNumber stamp = map.finishStamp()
                 .map(entries -> reached.map(HostedObject::fieldsTouchedAt)
                         .reduce(entries, BinaryOperator.maxBy(Comparator.<SequenceNumber>naturalOrder())))
                 .filter(lastChanged::isAfter)
                 .orElse(lastChanged);
-        return ReadResult.of(reply, stamp);
+        // A service that a LocalClient has filled begins with a change at a position that still lies ahead.
+        return ReadResult.of(reply, stamp.isAfter(read.sequenceNumber()) ? read.sequenceNumber() : stamp);
     }
 
     private byte[] answer(PageRead page, Operation operation, StateMap state) throws OperationRefusedException {
