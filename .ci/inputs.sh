@@ -22,9 +22,9 @@ class_path_of() {
   # shellcheck disable=SC2046
   awk -v start="${1##*/}" '
     FNR == 1 { name = FILENAME; sub("/pom.xml$", "", name); path = name; sub(".*/", "", name); directory[name] = path }
-    /<dependency>/ { text = "" }
+    /<(dependency|parent)>/ { text = "" }
     { text = text $0 }
-    /<\/dependency>/ && name != "bft-bom" && (name == start || text !~ /<scope>test|<optional>true/) && match(text, /<artifactId>[^<]*/) {
+    /<\/(dependency|parent)>/ && name != "bft-bom" && (name == start || name == "bft-parent" || text !~ /<scope>test|<optional>true/) && match(text, /<artifactId>[^<]*/) {
       needs[name] = needs[name] " " substr(text, RSTART + 12, RLENGTH - 12)
     }
     function visit(module, others, i) {

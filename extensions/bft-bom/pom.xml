@@ -7,7 +7,7 @@
   <!-- No parent: projects that import this would get the versions of all libraries that Quorate manages, too. -->
   <groupId>dev.quorate</groupId>
   <artifactId>bft-bom</artifactId>
-  <version>3.0.0-SNAPSHOT</version>
+  <version>3.0.0</version>
   <packaging>pom</packaging>
 
   <name>Quorate: versions of its modules</name>
@@ -51,6 +51,11 @@
       <dependency>
         <groupId>dev.quorate</groupId>
         <artifactId>bft-operator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.quorate</groupId>
+        <artifactId>bft-logging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -152,11 +157,11 @@
                     </requireMavenVersion>
                     <requireProperty>
                       <property>project.url</property>
-                      <message>Add the url of the public repository to pom.xml and extensions/bft-bom/pom.xml.</message>
+                      <message>Add the url of the public repository to pom.xml, and the POMs of bft-bom and bft-parent.</message>
                     </requireProperty>
                     <requireProperty>
                       <property>project.scm.url</property>
-                      <message>Fill in scm in pom.xml and extensions/bft-bom/pom.xml.</message>
+                      <message>Fill in scm in pom.xml, and the POMs of bft-bom and bft-parent.</message>
                     </requireProperty>
                   </rules>
                 </configuration>

@@ -13,7 +13,7 @@ services:
     user: ${OWNER:-1000:1000}
     volumes:
       - ../data/containers:/data
-    entrypoint: [java, -Xmx256m, -cp, /app/seats.jar, com.example.seats.Operator, gateway, /data]
+    entrypoint: [java, -Xmx256m, -jar, /app/seats.jar, gateway, /data]
     command:
       - --http
       - "0.0.0.0:8400"

@@ -1,11 +1,10 @@
 # Four replicas in containers on one machine, to try things out. They share one folder with all keys.
 # Build the image as the Containerfile says. Then, from the project's folder:
 #
-#   java -cp target/seats.jar com.example.seats.NewCluster data/containers pbft \
-#     seats-0:17000 seats-1:17000 seats-2:17000 seats-3:17000
+#   ./seats init data/containers --addresses seats-0:17000,seats-1:17000,seats-2:17000,seats-3:17000
 #   export OWNER=$(id -u):$(id -g)
 #   docker compose -f deploy/compose.yaml up -d
-#   docker compose -f deploy/compose.yaml run --rm client 12A ann
+#   docker compose -f deploy/compose.yaml run --rm operator call /data book '{"seat": "12A", "name": "ann"}'
 #   docker compose -f deploy/compose.yaml run --rm operator status /data
 x-container: &container
   image: localhost/seats:1.0
@@ -22,27 +21,22 @@ x-replica: &replica
 services:
   seats-0:
     <<: [*container, *replica]
-    command: ["0"]
+    command: [replica, /data, "0", --http, "0.0.0.0:17100"]
     ports: ["127.0.0.1:17100:17100"]
   seats-1:
     <<: [*container, *replica]
-    command: ["1"]
+    command: [replica, /data, "1", --http, "0.0.0.0:17100"]
     ports: ["127.0.0.1:17101:17100"]
   seats-2:
     <<: [*container, *replica]
-    command: ["2"]
+    command: [replica, /data, "2", --http, "0.0.0.0:17100"]
     ports: ["127.0.0.1:17102:17100"]
   seats-3:
     <<: [*container, *replica]
-    command: ["3"]
+    command: [replica, /data, "3", --http, "0.0.0.0:17100"]
     ports: ["127.0.0.1:17103:17100"]
 
-  # The replicas' names exist only in this network, so these two run in it. "up" does not start them.
-  client:
-    <<: *container
-    profiles: [tools]
-    entrypoint: [java, -cp, /app/seats.jar, com.example.seats.Client, /data]
+  # The replicas' names exist only in this network, so the commands run in it. "up" does not start this one.
   operator:
     <<: *container
     profiles: [tools]
-    entrypoint: [java, -cp, /app/seats.jar, com.example.seats.Operator]

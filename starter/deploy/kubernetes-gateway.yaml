@@ -70,7 +70,7 @@ spec:
               # The gateway refuses keys and tokens that others may read, as those in a Secret's volume are.
               install -m 600 /keys/* /data
               echo "Each start uses the Secret's cluster.yaml: update it after every reconfiguration, or a restart may lock the gateway out"
-              exec java -Xmx256m -cp /app/seats.jar com.example.seats.Operator gateway /data \
+              exec java -Xmx256m -jar /app/seats.jar gateway /data \
                 --http 0.0.0.0:8400 --tls-cert /tls/tls.crt --tls-key /tls/tls.key --name seats-gateway
           ports:
             - {name: https, containerPort: 8400}

@@ -4,7 +4,7 @@
 #   kubectl wait --for=delete --timeout=2m pod/seats-2-0
 #   sed -e s/CLAIM/data-seats-2-0/ -e 's|IMAGE|registry.example.org/seats:1.0|' kubernetes-tools.yaml | kubectl create -f -
 #   kubectl wait --for=condition=Ready --timeout=10m pod/seats-tools
-#   kubectl exec seats-tools -- java -cp /app/seats.jar com.example.seats.Operator verify /data
+#   kubectl exec seats-tools -- java -jar /app/seats.jar verify /data
 #   kubectl delete pod seats-tools
 #   kubectl scale statefulset seats-2 --replicas=1
 #

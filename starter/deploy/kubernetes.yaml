@@ -150,7 +150,7 @@ spec:
       containers:
         - name: replica
           image: IMAGE
-          args: ["NUMBER"]
+          args: [replica, /data, "NUMBER", --http, "0.0.0.0:17100"]
           ports:
             - {name: members, containerPort: 17000}
             - {name: http, containerPort: 17100}

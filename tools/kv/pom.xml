@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.quorate</groupId>
     <artifactId>tools</artifactId>
-    <version>3.0.0-SNAPSHOT</version>
+    <version>3.0.0</version>
   </parent>
 
   <artifactId>kv</artifactId>
@@ -70,8 +70,8 @@
       <artifactId>jline</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>dev.quorate</groupId>
+      <artifactId>bft-logging</artifactId>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

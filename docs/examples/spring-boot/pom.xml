@@ -14,11 +14,11 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>bft-objects</artifactId>
-      <version>3.0.0-SNAPSHOT</version></dependency>
+      <version>3.0.0</version></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>bft-operator</artifactId>
-      <version>3.0.0-SNAPSHOT</version></dependency>
+      <version>3.0.0</version></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>bft-state-rocksdb</artifactId>
-      <version>3.0.0-SNAPSHOT</version><scope>runtime</scope></dependency>
+      <version>3.0.0</version><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

@@ -64,6 +64,7 @@ open module dev.quorate.core {
     exports dev.quorate.core.service to
             dev.quorate.gateway,
             dev.quorate.junit,
+            dev.quorate.logging,
             dev.quorate.objects,
             dev.quorate.operator,
             dev.quorate.simulator,

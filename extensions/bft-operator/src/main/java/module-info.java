@@ -4,13 +4,15 @@ open module dev.quorate.operator {
     requires static dev.quorate.crypto.corretto;
     requires dev.quorate.monitor;
     requires dev.quorate.objects;
+    requires java.management;
     requires tools.jackson.databind;
     requires transitive info.picocli;
     requires org.bouncycastle.provider;
 
     exports dev.quorate.operator;
     exports dev.quorate.operator.cli to
-            dev.quorate.gateway;
+            dev.quorate.gateway,
+            dev.quorate.logging;
     exports dev.quorate.operator.json to
             dev.quorate.gateway;
     exports dev.quorate.operator.inspect to

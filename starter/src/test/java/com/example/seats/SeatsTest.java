@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Each test gets four real replicas in this process. */
 class SeatsTest {
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(Server::service).build();
+    final TestCluster cluster = TestCluster.of(Main::service).build();
 
     @Test
     void aSeatIsBookedOnceAlsoIfThePrimaryFails() {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
  * program with picocli:
  *
  * <pre>{@code
- * OperatorCommand.execute("seats", Server::service, List.of(new GatewayCommand(Seats.class)), args);
+ * OperatorCommand.execute("seats", Main::service, List.of(new GatewayCommand(Seats.class)), args);
  * }</pre>
  */
 @Command(

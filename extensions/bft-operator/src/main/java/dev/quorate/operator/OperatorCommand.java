@@ -42,6 +42,7 @@ import dev.quorate.operator.status.DashCommand;
 import dev.quorate.operator.status.MayStopCommand;
 import dev.quorate.operator.status.StatusCommand;
 import dev.quorate.operator.status.TopCommand;
+import dev.quorate.operator.trial.TrialCommand;
 import dev.quorate.operator.usig.UsigCommand;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,7 @@ import picocli.CommandLine.IFactory;
 public final class OperatorCommand extends RootCommand {
     /** The commands that exist only if the program has a service. */
     private static final List<Class<?>> OF_SERVICES =
-            List.of(GetCommand.class, ScanCommand.class, CallCommand.class, LoadCommand.class);
+            List.of(TrialCommand.class, GetCommand.class, ScanCommand.class, CallCommand.class, LoadCommand.class);
 
     /** Runs one command, and exits the process with its exit code. */
     public static void main(String[] args) {
@@ -108,7 +109,8 @@ public final class OperatorCommand extends RootCommand {
     }
 
     /**
-     * Runs one command for the given service, and returns the exit code. The caller need not use picocli.
+     * Runs one command for the given service, and returns the exit code. The caller need not use picocli. Call this first in
+     * {@code main}, because it also has Java {@linkplain HostNames#cacheBriefly cache host names briefly}.
      *
      * @param name the program's name, for help and error messages
      * @param service creates the service in its initial state, for commands such as {@code replica}, {@code restore} and {@code call}
@@ -124,6 +126,7 @@ public final class OperatorCommand extends RootCommand {
      */
     public static int execute(
             String name, Supplier<? extends ReplicatedService> service, List<?> more, String... args) {
+        HostNames.cacheBriefly();
         IFactory factory = knowing(service);
         CommandLine program = withOperators(factory, more, args);
         new KnownService(service).attachTo(program);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.operator.OperatorCommand;
 import dev.quorate.operator.cli.CommandGroups.Group;
 import dev.quorate.operator.replica.ReplicaCommand;
+import dev.quorate.operator.trial.TrialCommand;
 import dev.quorate.sample.kv.KeyValueStore;
 import dev.quorate.sample.kv.cli.KvCommands;
 import java.util.List;
@@ -24,7 +25,8 @@ final class CommandsPage {
     static String text() {
         CommandLine kv = KvCommands.silent();
         CommandLine replica = new CommandLine(new ReplicaCommand(KeyValueStore::new));
-        CommandLine own = new CommandLine(new OperatorCommand()).addSubcommand(replica);
+        CommandLine own =
+                new CommandLine(new OperatorCommand()).addSubcommand(replica).addSubcommand(new TrialCommand());
         CommandLine simulate = new CommandLine(new dev.quorate.simulator.cli.Main());
         CommandLine usig = new CommandLine(new dev.quorate.usig.isolated.Main());
         assertThat(KvCommands.GROUPS.stream().flatMap(group -> group.commands().stream()))

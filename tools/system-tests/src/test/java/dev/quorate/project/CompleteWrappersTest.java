@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /** A wrapper that inherits a default method silently switches off a feature of what it wraps. */
 class CompleteWrappersTest {
     /** The first has a test of this name itself, and the others no classes of Quorate. */
-    private static final Set<String> OTHER_MODULES = Set.of("benchmark", "bft-bom", "system-tests", "starter");
+    private static final Set<String> OTHER_MODULES =
+            Set.of("benchmark", "bft-bom", "bft-parent", "system-tests", "starter");
 
     /** Patterns of the defaults that are inherited on purpose. */
     private static final List<String> INTENDED = List.of(

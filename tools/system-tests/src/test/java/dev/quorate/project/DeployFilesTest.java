@@ -23,18 +23,8 @@ class DeployFilesTest {
     private static final String KV_OPTIONS = "tools/kv/src/main/resources/dev/quorate/sample/kv/cli/local/";
 
     @Test
-    void theBenchmarksUseTheJavaOptionsOfTheStartersLocalCluster() throws IOException {
-        List<String> all = options("starter/java.options");
-        List<String> collector = options(KV_OPTIONS + "collector.options");
-        assertThat(all).containsSequence(collector);
-
-        List<String> deployed = all.subList(0, all.indexOf(collector.get(0)));
-        List<String> local = options(KV_OPTIONS + "java.options");
-
-        assertThat(local).startsWith(deployed.toArray(String[]::new));
-        assertThat(Sources.ROOT.resolve("starter/cluster"))
-                .content()
-                .contains("=(" + String.join(" ", local.subList(deployed.size(), local.size())) + ")");
+    void theBenchmarksUseTheStartersCollector() throws IOException {
+        assertThat(options("starter/java.options")).containsSequence(options(KV_OPTIONS + "collector.options"));
     }
 
     private static List<String> options(String file) throws IOException {
@@ -113,13 +103,14 @@ class DeployFilesTest {
 
     @Test
     void composeRunsTheImageOfTheContainerfileAndBuildsNothing() {
-        for (String name : List.of("seats-0", "seats-1", "seats-2", "seats-3", "client", "operator")) {
+        for (String name : List.of("seats-0", "seats-1", "seats-2", "seats-3", "operator")) {
             Node service = composeService(name);
             assertThat(DeployFiles.read("Containerfile"))
                     .contains("-t " + service.at("image").text() + " ");
             assertThat(service.at("build").value()).isNull();
             if (name.startsWith("seats-")) {
-                assertThat(service.at("command").texts()).containsExactly(name.substring("seats-".length()));
+                assertThat(service.at("command").texts())
+                        .startsWith("replica", "/data", name.substring("seats-".length()));
                 assertThat(service.at("restart").text()).isEqualTo("on-failure");
                 assertThat(service.at("ports").texts()).allMatch(port -> port.matches("127.0.0.1:\\d+:" + HTTP_PORT));
             }
@@ -128,12 +119,10 @@ class DeployFilesTest {
 
     @Test
     void theStartersCommandLineIsTheOneThatTheGuideShows() {
-        assertThat(Sources.read(Sources.ROOT.resolve("starter/src/main/java/com/example/seats/Operator.java")))
+        assertThat(Sources.read(Sources.ROOT.resolve("starter/src/main/java/com/example/seats/Main.java")))
                 .contains("""
-                    System.exit(OperatorCommand.execute("seats", Server::service, List.of(new GatewayCommand(Seats.class)), args));
+                    System.exit(OperatorCommand.execute("seats", Main::service, List.of(new GatewayCommand(Seats.class)), args));
                     """);
-        assertThat(Sources.read(Sources.ROOT.resolve("starter/seats")))
-                .contains(composeService("operator").at("entrypoint.3").text());
     }
 
     @Test

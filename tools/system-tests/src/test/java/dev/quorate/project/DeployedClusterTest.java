@@ -62,13 +62,13 @@ class DeployedClusterTest {
             host.start();
         }
         hosts.forEach(Host::awaitReady);
-        assertThat(compose.run("client", "12A", "ann")).endsWith("ann has 12A");
+        assertThat(book("12A", "ann")).endsWith("true");
 
         for (Host host : hosts.subList(0, 3)) {
             rotateKey(host);
         }
-        assertThat(compose.run("client", "12A", "bob")).endsWith("12A is taken");
-        compose.run("operator", "status", "/data", "--healthy", "--timeout", "120");
+        assertThat(book("12A", "bob")).endsWith("false");
+        operator("status", "/data", "--healthy", "--timeout", "120");
         hosts.get(3).restart(); // The fingerprint with which it joined stays valid.
         if (protocol.equals("minbft")) { // PBFT cannot spare one of four.
             remove(hosts.get(2));
@@ -81,7 +81,7 @@ class DeployedClusterTest {
                 lastLine(operator("keys", "new", host.party.resolve(next).toString()));
         host.give(next);
         host.restart();
-        compose.run("operator", "keys", "rotate", "/data", "replica-" + host.number, "--key", publicKey);
+        operator("keys", "rotate", "/data", "replica-" + host.number, "--key", publicKey);
         Patience.eventually().until(() -> !Files.exists(host.data().resolve(next)));
 
         host.restart(); // A pod's Secret and ConfigMap still have the old key and the old configuration.
@@ -92,7 +92,7 @@ class DeployedClusterTest {
 
     /** Neither exit code makes systemd start it again. */
     private void remove(Host host) throws Exception {
-        compose.run("operator", "members", "remove", "/data", "" + host.number, "--keep-backup");
+        operator("members", "remove", "/data", "" + host.number, "--keep-backup");
         assertThat(host.awaitExit()).as(host.log()).isZero();
         host.start();
         assertThat("" + host.awaitExit())
@@ -105,18 +105,17 @@ class DeployedClusterTest {
     void theStarterRestoresItsBackupIntoAPod() throws Exception {
         compose = new Hosts.Compose(0, party(0), jar);
         hosts.add(compose);
-        Programs.run(compose.local(List.of(
-                "java", "-cp", "/app/seats.jar", "com.example.seats.NewCluster", "/data", "pbft", Ports.address())));
+        operator("init", "/data", "--clients", "1", "--addresses", Ports.address());
         ClusterFolder folder = new ClusterFolder(compose.data());
         Files.writeString(
                 folder.configFile(),
                 folder.config().withLimits(Patience.limits()).toYaml());
         compose.start();
         compose.awaitReady();
-        compose.run("client", "12A", "ann");
+        book("12A", "ann");
         String backup = dir.resolve("seats.backup").toString();
         assertThat(operator("backup", "/data", backup)).contains("Wrote and verified");
-        compose.run("client", "12B", "bob");
+        book("12B", "bob");
         compose.close();
         followInContainer(compose, dir, "seats() ", "seats backup /data");
 
@@ -136,7 +135,7 @@ class DeployedClusterTest {
         followInContainer(pod, pod.party, "tar -cf - store-2");
         started.get();
         pod.awaitReady();
-        assertThat(compose.run("client")).contains("12A ann", "12B bob");
+        assertThat(operator("call", "/data", "booked")).contains("{\"12A\":\"ann\",\"12B\":\"bob\"}");
         assertThat(operator("restore", "--help")).contains("Usage: seats restore");
     }
 
@@ -183,12 +182,12 @@ class DeployedClusterTest {
     void anAddressThatIsNotAvailableIsReportedAndRetried(String command, String unit, String host) throws Exception {
         String data = dir.resolve("data").toString();
         Programs.run(Programs.java(
-                jar.toString(), "com.example.seats.NewCluster", List.of(), data, "pbft", Ports.address()));
+                jar.toString(), "com.example.seats.Main", List.of(), "init", data, "--addresses", Ports.address()));
         List<String> noNames = List.of("-Djdk.net.hosts.file=" + Files.createFile(dir.resolve("hosts")));
         try (ServerSocket taken = Ports.listen()) {
             String address = host + ":" + taken.getLocalPort();
             Process server = Programs.java(
-                            jar.toString(), "com.example.seats.Operator", noNames, command, data, "--http", address)
+                            jar.toString(), "com.example.seats.Main", noNames, command, data, "--http", address)
                     .redirectErrorStream(true)
                     .redirectOutput(dir.resolve("log").toFile())
                     .start();
@@ -240,8 +239,12 @@ class DeployedClusterTest {
         return dir.resolve("party-" + number);
     }
 
+    private String book(String seat, String name) throws IOException {
+        return operator("call", "/data", "book", "{\"seat\": \"%s\", \"name\": \"%s\"}".formatted(seat, name));
+    }
+
     private String operator(String... arguments) throws IOException {
-        return compose.run("operator", arguments);
+        return compose.run(arguments);
     }
 
     private static String lastLine(String output) {

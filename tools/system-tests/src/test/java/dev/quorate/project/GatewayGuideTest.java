@@ -41,6 +41,7 @@ class GatewayGuideTest {
             + Pages.text("docs/operate/gateways.md");
     private static final List<String> EXAMPLES = Sources.groups("(?s)```console\n(.*?)```", GUIDE);
     private static final String GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0";
+    private static final String SEATS = "com.example.seats.Main";
     private static final String KV = "dev.quorate.sample.kv.cli.Main";
 
     private final List<Process> running = new ArrayList<>();
@@ -215,9 +216,7 @@ class GatewayGuideTest {
                         == 0,
                 "Maven cannot get " + GENERATOR);
         startStarter();
-        Files.writeString(
-                dir.resolve("seats.json"),
-                Programs.run(java("seats.jar", "com.example.seats.Operator", "gateway", "--openapi")));
+        Files.writeString(dir.resolve("seats.json"), Programs.run(java("seats.jar", SEATS, "gateway", "--openapi")));
         Files.writeString(
                 dir.resolve("kv.json"),
                 Programs.run(java(System.getProperty("java.class.path"), KV, "gateway", "--openapi")));
@@ -278,7 +277,7 @@ class GatewayGuideTest {
 
     private Process startStarter() throws Exception {
         String jar = StarterJar.build(dir).toString();
-        Programs.run(java(jar, "com.example.seats.NewCluster", "data", "pbft", Ports.address()));
+        Programs.run(java(jar, SEATS, "init", "data", "--addresses", Ports.address()));
         Path config = dir.resolve("data/cluster.yaml");
         Files.writeString(
                 config,
@@ -286,11 +285,11 @@ class GatewayGuideTest {
                         .replace(
                                 "\nlimits:\n",
                                 "\nlimits:\n  clientTimeoutMillis: " + Patience.LIMIT.toMillis() + "\n"));
-        running.add(java(jar, "com.example.seats.Server", "data", "0", "127.0.0.1", "" + Ports.next())
+        running.add(java(jar, SEATS, "replica", "data", "0")
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("replica.log").toFile())
                 .start());
-        return startGateway(jar, "com.example.seats.Operator", "--http", "" + port);
+        return startGateway(jar, SEATS, "--http", "" + port);
     }
 
     private Process startGateway(String classes, String main, String... options) throws IOException {

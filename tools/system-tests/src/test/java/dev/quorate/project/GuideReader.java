@@ -30,9 +30,9 @@ final class GuideReader implements AutoCloseable {
     static final String COMMAND = "(.*\n(?:(?:    .*|done)\n)*)";
 
     private static final Pattern PORT = Pattern.compile("\\b(17000|8400)\\b");
-    /** What Java says about its options and about old libraries, what the shell says about killed jobs, and colours. */
-    private static final Pattern NOISE = Pattern.compile(
-            "(?m)^(Picked up |WARNING: |.* Signatures are slower |\\w+: line \\d+: +\\d+ (Killed|Terminated)).*\n|\\e\\[[\\d;]*m");
+    /** What Java says about its options, what the shell says about killed jobs, and colours. */
+    private static final Pattern NOISE =
+            Pattern.compile("(?m)^(Picked up |\\w+: line \\d+: +\\d+ (Killed|Terminated)).*\n|\\e\\[[\\d;]*m");
 
     final Path project;
     /** The same for every page, since one may continue another. */
@@ -60,7 +60,12 @@ final class GuideReader implements AutoCloseable {
         String page = PORT.matcher(Sources.read(Sources.ROOT.resolve(path)))
                 .replaceAll(port -> String.valueOf(ports.get(port.group())));
 
+        int read = 0;
         for (MatchResult block : BLOCK.matcher(page).results().toList()) {
+            if (page.substring(read, block.start()).contains("Press Ctrl-C")) {
+                type("kill $trial; wait $trial; ! ls data/*.pid\n");
+            }
+            read = block.end();
             if (block.group(2).equals("console")) {
                 typeAll(block.group(3));
             } else {
@@ -100,12 +105,22 @@ final class GuideReader implements AutoCloseable {
     private void typeAll(String console) throws IOException {
         for (String step : Sources.groups("(?ms)^\\$ (.*?)(?=^\\$ |\\z)", console)) {
             String command = Sources.groups("\\A" + COMMAND, step).get(0);
-            String output = type(command);
+            String output = command.contains(" trial ") ? startTrial(command.strip()) : type(command);
             assertThat(output).as("%s%s", command, logs()).matches(pattern(step.substring(command.length())));
             if (command.contains(" init ")) {
                 makeClientsPatient(project.resolve("data/cluster.yaml"));
             }
         }
+    }
+
+    /** Leaves it running, as in another terminal. Its cluster is made first, to get free ports and patient clients. */
+    private String startTrial(String command) throws IOException {
+        if (!Files.exists(project.resolve("data"))) {
+            type(command.replace(" trial ", " init ") + " --base-port " + ports.get("17000") + "\n");
+            makeClientsPatient(project.resolve("data/cluster.yaml"));
+        }
+        return type(": >trial.log; " + command + " --http " + ports.get("8400") + " >trial.log 2>&1 & trial=$!\n"
+                + "until grep -q curl trial.log || ! kill -0 $trial; do sleep 0.2; done; cat trial.log\n");
     }
 
     /** Returns all that the command prints. It has to succeed. */

@@ -79,7 +79,7 @@ abstract class Host implements AutoCloseable {
                 .map(word -> word.replace(
                         "/opt/seats/java.options",
                         Sources.ROOT.resolve("starter/java.options").toString()))
-                .map(word -> word.replace("0.0.0.0 17100", "127.0.0.1 " + httpPort))
+                .map(word -> word.replace("0.0.0.0:17100", "127.0.0.1:" + httpPort))
                 .map(word -> word.matches("(/usr/bin/)?java") ? Programs.JAVA : word)
                 .toList());
         builder.environment()

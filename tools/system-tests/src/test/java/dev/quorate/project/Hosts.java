@@ -5,7 +5,6 @@ import dev.quorate.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +69,9 @@ final class Hosts {
                     DeployFiles.composeService("seats-" + number).at("command").texts());
         }
 
-        /** Does {@code compose run SERVICE ARGUMENTS…}, and returns the output. */
-        String run(String service, String... arguments) throws IOException {
-            List<String> command = new ArrayList<>(
-                    DeployFiles.composeService(service).at("entrypoint").texts());
-            command.addAll(List.of(arguments));
-            return Programs.run(local(command));
+        /** Does {@code compose run operator ARGUMENTS…}, and returns the output. */
+        String run(String... arguments) throws IOException {
+            return Programs.run(local(DeployFiles.entrypoint(List.of(arguments))));
         }
     }
 
@@ -99,10 +95,12 @@ final class Hosts {
                     "java",
                     "-jar",
                     "/app/seats.jar",
+                    "replica",
                     party.toString(),
                     "" + number,
-                    "127.0.0.1",
+                    "--http",
                     "" + httpPort,
+                    "--fingerprint",
                     fingerprint);
         }
     }

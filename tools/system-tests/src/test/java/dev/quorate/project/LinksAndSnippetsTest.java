@@ -84,13 +84,7 @@ class LinksAndSnippetsTest {
         for (Path page : files) {
             for (MatchResult dependency :
                     DEPENDENCY.matcher(Sources.read(page)).results().toList()) {
-                if (dependency.group(1).equals("junit-jupiter")) {
-                    assertThat(pom).contains("<junit.version>" + dependency.group(2) + "</junit.version>");
-                } else if (dependency.group(1).equals("slf4j-simple")) {
-                    assertThat(pom).contains("<slf4j.version>" + dependency.group(2) + "</slf4j.version>");
-                } else if (dependency.group(1).startsWith("maven-")) {
-                    assertThat(withoutSpace(pom)).contains(withoutSpace(dependency.group()));
-                } else if (!dependency.group(1).equals("spring-boot-starter-parent")) {
+                if (!List.of("spring-boot-starter-parent", "visits").contains(dependency.group(1))) {
                     assertThat(Sources.modules().values()).anyMatch(module -> module.endsWith(dependency.group(1)));
                     assertThat(pom).contains("<version>" + dependency.group(2) + "</version>");
                 }
@@ -98,5 +92,20 @@ class LinksAndSnippetsTest {
             }
         }
         assertThat(found).isPositive();
+    }
+
+    /** It cannot inherit them. */
+    @Test
+    void theParentOfServicesHasTheVersionsOfTheBuild() {
+        String pom = withoutSpace(Sources.read(Sources.ROOT.resolve("pom.xml")));
+        String parent =
+                withoutSpace(Sources.read(Sources.modules().get("bft-parent").resolve("pom.xml")));
+
+        assertThat(pom)
+                .contains(Sources.groups(
+                        "(<artifactId>maven-[a-z-]+</artifactId><version>[^<]+<|<junit.version>[^<]+<)", parent));
+        assertThat(pom)
+                .contains("<version>"
+                        + Sources.groups("<quorate.version>([^<]+)<", parent).getFirst() + "<");
     }
 }

@@ -18,11 +18,17 @@ final class MavenRepository {
 
     private MavenRepository() {}
 
-    static Path create(Path folder) throws IOException {
+    static Path withoutQuorate(Path folder) throws IOException {
         Path users = usersRepository();
         linkAllBut("dev", users, folder);
         linkAllBut("quorate", users.resolve("dev"), folder.resolve("dev"));
+        return folder;
+    }
+
+    static Path create(Path folder) throws IOException {
+        withoutQuorate(folder);
         installPom("quorate", Sources.ROOT, folder);
+        installPom("bft-parent", Sources.modules().get("bft-parent"), folder);
         // This module depends on all that are published, so they have been compiled, but perhaps not packaged.
         String bom = Sources.read(Sources.modules().get("bft-bom").resolve("pom.xml"));
         for (String name : Sources.groups("<artifactId>(bft-[a-z-]+)<", bom)) {

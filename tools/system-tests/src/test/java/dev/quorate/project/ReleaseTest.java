@@ -29,7 +29,7 @@ class ReleaseTest {
     private static final String HOME = "https://example.org/quorate";
     private static final String PASSPHRASE = "of the release test";
     private static final String COMMAND = "mvn -Prelease -Dmaven.test.skip deploy";
-    private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom");
+    private static final Set<String> WITHOUT_JARS = Set.of("quorate", "bft-bom", "bft-parent");
 
     @TempDir
     private Path dir;
@@ -39,7 +39,9 @@ class ReleaseTest {
         assertThat(Sources.groups(
                         "<artifactId>(bft-[a-z-]+)<",
                         Sources.read(Sources.modules().get("bft-bom").resolve("pom.xml"))))
-                .containsExactlyInAnyOrderElementsOf(publishedModules());
+                .containsExactlyInAnyOrderElementsOf(publishedModules().stream()
+                        .filter(name -> !name.equals("bft-parent"))
+                        .toList());
     }
 
     /** Otherwise a release would publish it. */
@@ -88,9 +90,27 @@ class ReleaseTest {
             for (String name : names) {
                 checkArtifact(name, artifacts.get(place(name)), names);
             }
+            buildTheStarterElsewhere(folder);
         } finally {
             run("gpgconf", "--kill", "gpg-agent");
         }
+    }
+
+    /** As its README says, and with no other source of Quorate. */
+    private void buildTheStarterElsewhere(Path release) throws IOException {
+        Path starter = Files.move(dir.resolve("project/starter"), dir.resolve("starter"));
+        String repositories = Sources.groups("(<repositories>.*)", Sources.read(starter.resolve("README.md")))
+                .getFirst()
+                .replace("file:///path/to/release", release.toUri().toString());
+        Path pom = starter.resolve("pom.xml");
+        Files.writeString(pom, Sources.read(pom).replace("</project>", repositories + "</project>"));
+        String local = "-Dmaven.repo.local=" + MavenRepository.withoutQuorate(dir.resolve("repository"));
+
+        assertThat(Programs.run(new ProcessBuilder("mvn", "package", local).directory(starter.toFile())))
+                .contains("Tests run: 5,");
+        assertThat(Programs.run(new ProcessBuilder(Programs.JAVA, "-jar", "target/seats.jar", "--version")
+                        .directory(starter.toFile())))
+                .endsWith("quorate " + VERSION);
     }
 
     private static String place(String artifact) {

@@ -25,33 +25,21 @@ final class StarterJar {
 
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, "com.example.seats.Server");
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, "com.example.seats.Main");
         manifest.getMainAttributes()
                 .put(
                         Attributes.Name.CLASS_PATH,
                         Programs.classPath().stream()
                                 .filter(entry -> !entry.endsWith("test-classes"))
-                                // The sample configures Logback, too.
-                                .filter(entry -> !entry.toString().contains("bft-sample-kv"))
                                 .map(entry -> entry.toUri().toString())
                                 .collect(Collectors.joining(" ")));
+        manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
         Path manifestFile = folder.resolve("manifest");
         try (OutputStream out = Files.newOutputStream(manifestFile)) {
             manifest.write(out);
         }
         Path jar = folder.resolve("seats.jar");
-        Programs.tool(
-                "jar",
-                List.of(
-                        "cfm",
-                        jar.toString(),
-                        manifestFile.toString(),
-                        "-C",
-                        classes,
-                        ".",
-                        "-C",
-                        main.resolve("resources").toString(),
-                        "."));
+        Programs.tool("jar", List.of("cfm", jar.toString(), manifestFile.toString(), "-C", classes, "."));
         return jar;
     }
 }

@@ -17,6 +17,7 @@ class TutorialTest {
     void aNewcomerSeesWhatThePageShows(@TempDir Path dir) throws IOException {
         try (GuideReader reader = new GuideReader(dir)) {
             reader.follow("docs/tutorial.md");
+            assertThat(reader.type("mvn --offline package\n")).doesNotContain("WARN");
             reader.follow("docs/build/first-upgrade.md");
 
             assertThat(reader.project.resolve("v2.jar")).exists();

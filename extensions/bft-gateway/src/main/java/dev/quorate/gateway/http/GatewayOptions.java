@@ -13,9 +13,12 @@ import dev.quorate.gateway.api.Api;
 import dev.quorate.gateway.api.Routes;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.ClientKey;
+import dev.quorate.operator.cli.EndOfInput;
 import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.LogLevel;
 import dev.quorate.operator.cli.ReadSource;
 import dev.quorate.operator.cli.Seconds;
+import dev.quorate.operator.json.ExampleCall;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -106,6 +109,12 @@ public final class GatewayOptions {
     @Option(names = "--openapi", help = true, description = "Print the OpenAPI description, and exit. Needs no DIR.")
     private boolean describes;
 
+    @Option(names = ExampleCall.OPTION, hidden = true)
+    private boolean suggestsCall;
+
+    @Mixin
+    private EndOfInput endOfInput;
+
     /** For each secret whose files cannot be read any more, what the log has said about that. */
     private final Map<String, String> warnings = new HashMap<>();
 
@@ -120,6 +129,8 @@ public final class GatewayOptions {
      * @throws CliException when the gateway can no longer serve
      */
     public int serve(Supplier<List<Api>> served) throws IOException {
+        LogLevel.onServing();
+        endOfInput.watch();
         Stream.of(Library.NETTY, Library.JACKSON, Library.MICROMETER)
                 .forEach(library -> library.require(GatewayOptions.class.getClassLoader()));
         List<Api> apis = served.get().stream()
@@ -157,6 +168,9 @@ public final class GatewayOptions {
                 Thread hook = new Thread(() -> stop(server, client));
                 Runtime.getRuntime().addShutdownHook(hook);
                 try {
+                    if (suggestsCall) {
+                        print(Curl.example(apis, HttpAddress.url(server.address()), tokenFile()));
+                    }
                     supervise(server, guard, tls);
                 } finally {
                     Runtime.getRuntime().removeShutdownHook(hook);

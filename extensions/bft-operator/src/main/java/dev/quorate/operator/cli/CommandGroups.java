@@ -20,7 +20,16 @@ public final class CommandGroups {
 
     /** The everyday tasks come first. */
     public static final List<Group> OF_OPERATORS = List.of(
-            new Group("Run and monitor a cluster", "init", "replica", "gateway", "status", "top", "dash", "may-stop"),
+            new Group(
+                    "Run and monitor a cluster",
+                    "trial",
+                    "init",
+                    "replica",
+                    "gateway",
+                    "status",
+                    "top",
+                    "dash",
+                    "may-stop"),
             new Group(
                     "Back up and repair",
                     "backup",

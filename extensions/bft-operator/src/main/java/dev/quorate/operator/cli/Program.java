@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * What operators' commands ask of the program that they are a part of. Its top command may implement this; otherwise the
- * defaults hold, and the program is called by its name.
+ * defaults hold, and the program is called by its jar or its name.
  */
 @FunctionalInterface
 public interface Program {
@@ -29,14 +29,14 @@ public interface Program {
         return new Program() {
             @Override
             public String startedAs() {
-                return top.name();
+                return Launch.of(top).flatMap(Launch::typed).orElse(top.name());
             }
 
             @Override
             public Optional<String> startCommand(Path folder, int replica) {
                 return Optional.ofNullable(top.subcommands().get("replica"))
                         .filter(each -> each.getCommandSpec().userObject() instanceof RunsReplica)
-                        .map(each -> top.name() + " replica " + Text.quote(folder) + " " + replica);
+                        .map(each -> startedAs() + " replica " + Text.quote(folder) + " " + replica);
             }
         };
     }

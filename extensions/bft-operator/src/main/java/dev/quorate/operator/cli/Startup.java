@@ -17,6 +17,9 @@ import picocli.CommandLine.Command;
 public final class Startup {
     private static final Set<List<String>> ASKS_FOR_VERSION = Set.of(List.of("--version"), List.of("-V"));
 
+    /** This command runs others. */
+    public static final String TRIAL = "trial";
+
     private Startup() {}
 
     /** The commands that picocli has to know for these arguments: the one that they begin with, or all of them for help and errors. */
@@ -25,7 +28,9 @@ public final class Startup {
             return List.of();
         }
         return commands.stream()
-                .filter(each -> args.length > 0 && nameOf(each).equals(args[0]))
+                .filter(each -> args.length > 0
+                        && !args[0].equals(TRIAL)
+                        && nameOf(each).equals(args[0]))
                 .findFirst()
                 .<List<Class<?>>>map(List::of)
                 .orElse(commands);

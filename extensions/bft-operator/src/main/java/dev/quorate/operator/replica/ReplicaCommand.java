@@ -17,9 +17,11 @@ import dev.quorate.monitor.ReplicaEndpoint;
 import dev.quorate.operator.backup.RecoverCommand;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.operator.cli.EndOfInput;
 import dev.quorate.operator.cli.FingerprintArgument;
 import dev.quorate.operator.cli.ForceOption;
 import dev.quorate.operator.cli.HttpAddress;
+import dev.quorate.operator.cli.LogLevel;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ReplicaChoice;
 import dev.quorate.operator.found.JoinCommand;
@@ -113,6 +115,9 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
     @Mixin
     private ForceOption force;
 
+    @Mixin
+    private EndOfInput endOfInput;
+
     /** Takes the service from the {@link Program}. */
     protected ReplicaCommand() {
         this.service = Optional.empty();
@@ -124,6 +129,8 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        LogLevel.onServing();
+        endOfInput.watch();
         // Probes get their answer during a long recovery, too.
         Optional<ReplicaEndpoint> endpoint = Optional.ofNullable(http).map(this::listen);
         try {

@@ -1,8 +1,8 @@
 package dev.quorate.benchmark.breadth;
 
-import dev.quorate.benchmark.compare.ReplicaServers;
 import dev.quorate.gateway.GatewayCommand;
 import dev.quorate.objects.ObjectService;
+import dev.quorate.operator.OperatorCommand;
 import java.util.List;
 
 /** The process of a replica or the gateway. */
@@ -10,10 +10,10 @@ public final class ShelfProgram {
     private ShelfProgram() {}
 
     public static void main(String[] args) {
-        ReplicaServers.runAndExit(
+        System.exit(OperatorCommand.execute(
                 "shelf",
                 () -> ObjectService.of(Shelf.class, StoredShelf::new),
                 List.of(new GatewayCommand(Shelf.class)),
-                args);
+                args));
     }
 }

@@ -49,7 +49,7 @@ class GuestTest {
                 .directory(temporary.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(temporary.resolve("output").toFile());
-        builder.environment().put("KV_LOG", "INFO");
+        builder.environment().put("LOG_LEVEL", "INFO");
         process = builder.start();
     }
 

@@ -8,6 +8,7 @@ import dev.quorate.operator.found.FoundCommand;
 import dev.quorate.operator.found.InitCommand;
 import dev.quorate.operator.inspect.CheckProofCommand;
 import dev.quorate.operator.inspect.CheckReceiptCommand;
+import dev.quorate.operator.trial.TrialCommand;
 import dev.quorate.sample.kv.cli.bench.BenchCommand;
 import dev.quorate.sample.kv.cli.demo.DemoCommand;
 import dev.quorate.sample.kv.cli.demo.PlayCommand;
@@ -53,7 +54,7 @@ final class KvCommand extends KvProgram implements Runnable {
 
     /** All commands. */
     static final List<Class<?>> COMMANDS = Stream.<Stream<Class<?>>>of(
-                    Stream.of(DemoCommand.class, PlayCommand.class, KvReplicaCommand.class),
+                    Stream.of(DemoCommand.class, PlayCommand.class, TrialCommand.class, KvReplicaCommand.class),
                     Stream.of(OperatorCommand.class.getAnnotation(Command.class).subcommands())
                             .map(command -> EXTENDED.getOrDefault(command, command)),
                     Stream.of(

@@ -16,7 +16,6 @@ final class KvGatewayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        LogLevel.choose("INFO");
         return options.serve(KvApi::all);
     }
 }

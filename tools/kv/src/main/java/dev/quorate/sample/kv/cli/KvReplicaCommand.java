@@ -6,12 +6,10 @@ import dev.quorate.core.ReplicatedService;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.core.storage.StoreException;
 import dev.quorate.crypto.files.PrivateFiles;
-import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.replica.ReplicaCommand;
 import dev.quorate.sample.kv.KeyValueStore;
-import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import dev.quorate.sample.kv.cli.shared.KvProgram;
 import dev.quorate.usig.UsigStateException;
@@ -19,7 +17,6 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.FileSystemException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** {@code kv replica}: adds the store's warnings and its own exit codes to the command of every service. */
 @Command(
@@ -34,20 +31,6 @@ import picocli.CommandLine.Option;
             "2:invalid arguments or input file, or the port, store or USIG is unavailable"
         })
 final class KvReplicaCommand extends ReplicaCommand {
-    /** Whoever started this process is gone at the end of its input. */
-    @Option(names = ReplicaProcess.UNTIL_END_OF_INPUT, hidden = true)
-    private boolean untilEndOfInput;
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        LogLevel.choose("INFO");
-        if (untilEndOfInput) {
-            // Already now, or an orphan would write to a directory that the next run deletes.
-            Schedulers.runAtEndOf(System.in, "end-of-input", () -> System.exit(0));
-        }
-        return super.call();
-    }
-
     @Override
     protected ReplicatedService newService() throws IOException {
         ReplicatedService store = super.newService();

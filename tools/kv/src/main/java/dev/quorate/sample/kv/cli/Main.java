@@ -4,6 +4,7 @@ import dev.quorate.core.HostNames;
 import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.CommandGroups;
+import dev.quorate.operator.cli.LogLevel;
 import dev.quorate.operator.cli.OneLineErrors;
 import dev.quorate.operator.cli.Startup;
 import dev.quorate.sample.kv.KvException;
@@ -48,7 +49,7 @@ public final class Main {
                 .footer(
                         "",
                         "To see it work:        kv demo",
-                        "To create a cluster:   kv init DIR",
+                        "To run a cluster:      kv trial DIR",
                         "Warnings go to standard error. KV_LOG=INFO shows more, and KV_LOG=OFF none.");
         return commands;
     }
@@ -67,8 +68,7 @@ public final class Main {
 
     private static int execute(ParseResult parsed) {
         try {
-            // Commands say themselves which replicas do not answer, or answer wrongly.
-            LogLevel.choose("WARN", "ERROR");
+            LogLevel.choose(KvLog.level(System.getenv(KvLog.VARIABLE)));
         } catch (CliException e) {
             throw new ParameterException(parsed.commandSpec().commandLine(), e.getMessage(), e);
         }

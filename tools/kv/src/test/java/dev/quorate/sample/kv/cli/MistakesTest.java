@@ -113,10 +113,10 @@ class MistakesTest {
     /** The log took a level that it does not know for DEBUG, and grew by gigabytes. */
     @Test
     void aLevelOfTheLogThatDoesNotExistIsAMistake() {
-        assertThat(LogLevel.of("debug", "OFF")).isEqualTo("DEBUG");
-        assertThat(LogLevel.of("", "INFO")).isEqualTo("INFO");
-        assertThat(LogLevel.of(null, "OFF")).isEqualTo("OFF");
-        assertThatThrownBy(() -> LogLevel.of("quiet", "OFF"))
+        assertThat(KvLog.level("debug")).hasValue("DEBUG");
+        assertThat(KvLog.level("")).isEmpty();
+        assertThat(KvLog.level(null)).isEmpty();
+        assertThatThrownBy(() -> KvLog.level("quiet"))
                 .isInstanceOf(CliException.class)
                 .hasMessageContainingAll("KV_LOG", "'quiet'", "OFF, ERROR, WARN, INFO, DEBUG");
     }

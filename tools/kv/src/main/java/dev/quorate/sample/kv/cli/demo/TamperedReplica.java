@@ -10,6 +10,7 @@ import dev.quorate.core.wrapper.ForwardingService;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.threads.Schedulers;
 import dev.quorate.operator.OperatorCommand;
+import dev.quorate.operator.cli.EndOfInput;
 import dev.quorate.sample.kv.KvResult;
 import dev.quorate.sample.kv.cli.local.ReplicaProcess;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
@@ -72,7 +73,7 @@ public final class TamperedReplica extends ForwardingService {
         Schedulers.runAside("orders", tampered::obeyUntilEndOfInput);
         // A replay does not repeat the tampering.
         String[] others = Stream.concat(Stream.of(args), Stream.of("--accept-changed-results"))
-                .filter(word -> !word.equals(ReplicaProcess.UNTIL_END_OF_INPUT))
+                .filter(word -> !word.equals(EndOfInput.OPTION))
                 .toArray(String[]::new);
         System.exit(OperatorCommand.execute("tampered-kv", () -> tampered, others));
     }

@@ -20,7 +20,7 @@ public final class Children {
     }
 
     /** Resumes a paused child when this process ends, so that the child can notice that. */
-    static void resumeAtEnd(Process child) throws IOException {
+    static void resumeAtEnd(ProcessHandle child) throws IOException {
         Process waiting = new ProcessBuilder("sh", "-c", "read -r line; kill -s CONT " + child.pid()).start();
         var _ = child.onExit().thenRun(waiting::destroy);
     }

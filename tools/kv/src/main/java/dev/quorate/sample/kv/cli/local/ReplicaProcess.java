@@ -1,8 +1,10 @@
 package dev.quorate.sample.kv.cli.local;
 
 import dev.quorate.core.ReplicaId;
-import dev.quorate.operator.cli.CliException;
 import dev.quorate.operator.cli.DurabilityName;
+import dev.quorate.operator.cli.EndOfInput;
+import dev.quorate.operator.trial.ChildProcess;
+import dev.quorate.operator.trial.OwnProgram;
 import dev.quorate.sample.kv.cli.shared.KvFolder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,13 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A replica in a process of its own, which ends when this process ends, however that may be. */
-public final class ReplicaProcess {
+/** A replica of a {@link LocalCluster}, which can be paused and measured. */
+public final class ReplicaProcess extends ChildProcess {
     record Program(String mainClass, List<String> options) {
         static final Program KV = new Program(KV_MAIN, List.of());
     }
@@ -33,13 +34,8 @@ public final class ReplicaProcess {
     /** Named, not referenced: the commands depend on this package, not the reverse. */
     public static final String KV_MAIN = "dev.quorate.sample.kv.cli.Main";
 
-    /** The option that tells a replica to end with the process that has started it. */
-    public static final String UNTIL_END_OF_INPUT = "--until-end-of-input";
-
-    private static final long KILL_SECONDS = 10;
     private static final int ANSWER_MILLIS = 5_000;
     private static final Pattern ENDPOINT = Pattern.compile("(?m)^probes and metrics are at (\\S+/)$");
-    private static final long POLL_MILLIS = 5;
 
     /** Java options for replicas that should start quickly. */
     public static final List<String> QUICK_START = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -61,18 +57,11 @@ public final class ReplicaProcess {
             .toList();
 
     private final ReplicaId id;
-    private final Path log;
-    /** Where the output of this process begins in the log. */
-    private final long logStart;
-
-    private final Process process;
     private final AtomicBoolean wasPaused = new AtomicBoolean();
 
-    private ReplicaProcess(ReplicaId id, Path log, long logStart, Process process) {
-        this.logStart = logStart;
+    private ReplicaProcess(ReplicaId id, List<String> command, Path log) throws IOException {
+        super("replica " + id.value(), command, log);
         this.id = id;
-        this.log = log;
-        this.process = process;
     }
 
     static List<String> fullSpeed(Map<String, String> environment) {
@@ -100,56 +89,17 @@ public final class ReplicaProcess {
             List<String> wrapper, Program program, LocalCluster.Plan plan, KvFolder folder, ReplicaId id, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(wrapper);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(SCRIPT_OPTIONS);
-        command.addAll(plan.javaOptions());
-        command.addAll(LOGGING);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.mainClass()));
-        command.addAll(List.of("replica", folder.path().toString(), String.valueOf(id.value()), UNTIL_END_OF_INPUT));
+        List<String> options = Stream.of(SCRIPT_OPTIONS, plan.javaOptions(), LOGGING)
+                .flatMap(List::stream)
+                .toList();
+        command.addAll(OwnProgram.java(options, program.mainClass()));
+        command.addAll(List.of("replica", folder.path().toString(), String.valueOf(id.value()), EndOfInput.OPTION));
         command.addAll(List.of("--durability", DurabilityName.nameOf(plan.durability())));
         if (plan.hasProbes()) {
             command.addAll(List.of("--http", "0"));
         }
         command.addAll(program.options());
-        long logStart = log.toFile().length();
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
-        return new ReplicaProcess(id, log, logStart, process);
-    }
-
-    public long pid() {
-        return process.pid();
-    }
-
-    public ProcessHandle handle() {
-        return process.toHandle();
-    }
-
-    public boolean isAlive() {
-        return process.isAlive();
-    }
-
-    /** Only once it has ended. */
-    public int exitCode() {
-        return process.exitValue();
-    }
-
-    /** What this process has printed and logged so far. */
-    public String output() throws IOException {
-        try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(logStart);
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    /** Waits until it listens at its address. Throws if it ends first. */
-    public void awaitListening() throws IOException, InterruptedException {
-        while (!output().contains("replica " + id.value() + " listens on")) {
-            requireAlive();
-            Thread.sleep(POLL_MILLIS);
-        }
+        return new ReplicaProcess(id, command, log);
     }
 
     /** The most memory that it has used so far. Only Linux tells, and only while the process runs. */
@@ -199,27 +149,6 @@ public final class ReplicaProcess {
         }
     }
 
-    /** Throws, with the reason if the log has one, if the process has ended by itself. */
-    public void requireAlive() throws IOException {
-        if (isAlive()) {
-            return;
-        }
-        List<String> lines = Files.readAllLines(log);
-        String last = lines.isEmpty() ? "" : ": " + lines.getLast();
-        throw CliException.failure(id + " has ended with exit code " + exitCode() + last);
-    }
-
-    /** Writes to its standard input, which {@code kv replica} ignores. */
-    public void writeLine(String line) throws IOException {
-        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().flush();
-    }
-
-    /** Kills it at once (SIGKILL), without a chance to say goodbye. */
-    public void kill() {
-        process.destroyForcibly();
-    }
-
     /**
      * Pauses or resumes it. Its connections stay open meanwhile.
      *
@@ -230,7 +159,7 @@ public final class ReplicaProcess {
             throw new IllegalStateException(id + " is not running"); // Its pid may be another process's by now.
         }
         if (isPaused && !wasPaused.getAndSet(true)) {
-            Children.resumeAtEnd(process);
+            Children.resumeAtEnd(handle());
         }
         signal(isPaused ? "STOP" : "CONT", pid());
     }
@@ -249,10 +178,5 @@ public final class ReplicaProcess {
         if (kill.onExit().join().exitValue() != 0) {
             throw new IllegalStateException("cannot send SIG" + signal + " to process " + pid + ": " + output.strip());
         }
-    }
-
-    /** Waits until it has ended, after {@link #kill}. */
-    public void awaitEnd() throws InterruptedException {
-        process.waitFor(KILL_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorate.sample.kv.cli;
+package dev.quorate.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.quorate.operator.cli.LogLevel;
 import java.util.stream.Stream;
 
 /** Logs to standard error, unless the user has configured Logback. Reading a {@code logback.xml} would slow every command's start. */
@@ -29,12 +30,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         console.setEncoder(encoder);
         console.start();
 
-        String chosen = System.getProperty(LogLevel.VARIABLE, System.getenv(LogLevel.VARIABLE));
-        Level ofTransport = Level.toLevel(System.getProperty(LogLevel.OF_TRANSPORT, chosen), Level.ERROR);
+        String chosen = LogLevel.chosen().orElse(null);
+        // The other commands say themselves which replicas do not answer, or answer wrongly.
+        Level ofTransport = Level.toLevel(chosen, LogLevel.isServer() ? Level.INFO : Level.ERROR);
         logs.getLogger("dev.quorate.transport").setLevel(ofTransport);
         logs.getLogger("io.netty").setLevel(ofTransport);
         Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.setLevel(Level.toLevel(chosen, Level.WARN));
+        root.setLevel(Level.toLevel(chosen, LogLevel.isServer() ? Level.INFO : Level.WARN));
         root.addAppender(console);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

@@ -1,4 +1,4 @@
-package dev.quorate.sample.kv.cli;
+package dev.quorate.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
@@ -7,7 +7,7 @@ import ch.qos.logback.core.util.CachingDateFormatter;
 import dev.quorate.core.service.LogText;
 
 /**
- * The lines of {@code kv}'s log: time, level, class and message. Logback's patterns would slow every command's start, and need a regular
+ * The lines of the log: time, level, class and message. Logback's patterns would slow every command's start, and need a regular
  * expression for each line. Thread-safe.
  */
 final class LogLayout extends LayoutBase<ILoggingEvent> {
