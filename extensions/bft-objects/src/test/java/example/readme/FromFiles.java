@@ -1,4 +1,4 @@
-package dev.quorate.objects.readme;
+package example.readme;
 
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClusterFolder;
