@@ -100,7 +100,8 @@ class LevelsTest {
             "07e3b76c82f5951e60b624a34fed761a69d8efdb113b1d9bb28164db998ddac1",
             "ab5fdb1af622832ee7836e5b78e7a7e1240b20f70b65c6facbf48ea6f6540310",
             "fa44995bf245702f563b8bcd4683b1209c068b0086b64fc1b640169845a5d7c0",
-            "f3a5c37f9d0241ba86a34a10767ae0fbe45e80e319c1ee8e3868254efbe22280");
+            "f3a5c37f9d0241ba86a34a10767ae0fbe45e80e319c1ee8e3868254efbe22280",
+            "c0283867161a86ad8682e955562b692253ef53eece9afd0a1963960685255b24");
 
     private static final String ADVICE =
             "A format has changed, and a cluster of two releases would break. Keep the old format,"
@@ -286,7 +287,12 @@ class LevelsTest {
     }
 
     private static List<String> batches() {
-        return List.of("marker: " + Batch.MARKER.digest().toHex());
+        return List.of(
+                "marker: " + Batch.MARKER.digest().toHex(),
+                "pulse with a short turn: "
+                        + Batches.pulse(AT, 5, Bytes.fromHex("0102"), 3)
+                                .digest()
+                                .toHex());
     }
 
     private static List<String> closedSessions() throws IOException {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.CallRules;
 import dev.quorate.core.ClientId;
+import dev.quorate.core.KeyRange;
 import dev.quorate.core.Limits;
 import dev.quorate.crypto.Bytes;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.call.Call;
 import dev.quorate.objects.journal.JournalRules;
 import dev.quorate.objects.journal.store.JournalStore;
+import dev.quorate.objects.table.PageRead;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -117,6 +119,14 @@ class ObjectFormatsTest {
                         + number(TIMER_OWN.length() / 2)
                         + TIMER_SHARED
                         + TIMER_OWN);
+    }
+
+    @Test
+    void aReadByTheBackupRightKeepsItsBytes() {
+        PageRead read = new PageRead(
+                new KeyRange(Bytes.fromHex("01"), Optional.of(Bytes.fromHex("02"))), Bytes.fromHex("0107"), 9, true);
+
+        assertThat(Bytes.wrap(read.encode()).toHex()).isEqualTo(hex("QORTSCAN") + "0101" + "0102" + "020107" + "09");
     }
 
     @Test
