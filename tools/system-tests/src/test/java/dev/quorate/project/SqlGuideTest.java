@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.core.BftClient;
 import dev.quorate.core.ClientId;
 import dev.quorate.junit.TestCluster;
+import dev.quorate.objects.Guarded;
 import dev.quorate.objects.Loader;
 import dev.quorate.objects.ObjectService;
 import dev.quorate.objects.StoredMap;
@@ -48,8 +49,13 @@ class SqlGuideTest {
         void addAll(List<Book> books);
     }
 
-    static final class Library implements Lending {
+    static final class Library implements Lending, Guarded {
         private final StoredMap<Long, Book> books = new StoredMap<>();
+
+        @Override
+        public boolean admits(ClientId client, String method) {
+            return !method.equals("addAll") || client.value() == 0;
+        }
 
         @Override
         public void addAll(List<Book> more) {

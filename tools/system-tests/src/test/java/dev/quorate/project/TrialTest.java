@@ -145,6 +145,30 @@ class TrialTest {
                 .endsWith("2");
     }
 
+    /** Its field cannot be saved. */
+    public static final class Unfit implements Doubler {
+        private final Thread worker = new Thread();
+
+        @Override
+        public int twice(int number) {
+            return worker.getPriority();
+        }
+
+        static void main(String[] args) {
+            System.exit(OperatorCommand.execute("unfit", () -> ObjectService.of(Doubler.class, Unfit::new), args));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"trial data", "init data", "call data twice"})
+    void anUnfitServiceIsTheUsersMistakeAndCreatesNothing(String command) throws Exception {
+        String output = start(Programs.java(Unfit.class, List.of("-XX:TieredStopAtLevel=1"), command.split(" ")));
+
+        assertThat(output).contains("unfit: ", "worker").doesNotContain("internal error", "warning");
+        assertThat(trials.getLast().awaitExit()).isEqualTo(2);
+        assertThat(dir.resolve("data")).doesNotExist();
+    }
+
     @Test
     void aTakenPortEndsItWithTheReason() throws Exception {
         try (ServerSocket taken = Ports.listen()) {

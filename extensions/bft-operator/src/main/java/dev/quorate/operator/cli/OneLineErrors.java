@@ -4,6 +4,7 @@ import dev.quorate.core.ConfigException;
 import dev.quorate.core.InvocationException;
 import dev.quorate.crypto.SignerException;
 import dev.quorate.crypto.files.PrivateFiles;
+import dev.quorate.objects.UnfitException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -96,6 +97,9 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
         if (e instanceof IOException io) {
             return PrivateFiles.explain(io);
         }
+        if (e instanceof UnfitException) {
+            return e.getMessage().replaceAll("\\R\\s*", " "); // Its remedy is on a later line.
+        }
         if (expected.stream().anyMatch(type -> type.isInstance(e))) {
             return e.getMessage();
         }
@@ -106,7 +110,9 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
         if (e instanceof CliException cli) {
             return cli.exitCode();
         }
-        return e instanceof ConfigException || e instanceof IOException ? CliException.MISTAKE : CliException.FAILURE;
+        return e instanceof ConfigException || e instanceof IOException || e instanceof UnfitException
+                ? CliException.MISTAKE
+                : CliException.FAILURE;
     }
 
     /** Libraries explain over several lines where in a file they stumbled; one line is enough for a person. */

@@ -126,7 +126,9 @@ public final class CardCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         if (Files.exists(party.cardFile())) {
             out.printf("%s%n", Files.readString(party.cardFile()));
-            out.printf("Send %s to the other parties. The keys in %s are secret.%n", party.cardFile(), path);
+            out.printf(
+                    "Send %s to the party that creates or changes the cluster. The keys in %s are secret.%n",
+                    party.cardFile(), path);
         } else {
             askForSignature(out, party.card());
         }
