@@ -63,7 +63,6 @@ public final class Dashboard implements AutoCloseable {
      *
      * @since 3.0
      */
-    @FunctionalInterface
     public interface Precondition extends Predicate<ReplicaId> {
         /** Returns what prevents the action, such as {@code "it is not running"}; empty if nothing does. */
         Optional<String> obstacle(ReplicaId replica);
