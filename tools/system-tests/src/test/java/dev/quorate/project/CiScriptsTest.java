@@ -56,7 +56,7 @@ class CiScriptsTest {
         "bft-sample-kv/README.md, system-tests",
         "bft-core/src/test/resources/levels/level-5.txt, bft-core system-tests",
         "docs/examples/check_receipt.py, bft-core bft-transport bft-operator bft-gateway system-tests",
-        "extensions/bft-gateway/src/main/New.java, bft-gateway kv benchmark system-tests starter"
+        "extensions/bft-gateway/src/main/New.java, bft-parent bft-gateway kv benchmark system-tests starter"
     })
     void aChangeSelectsTheModulesThatDependOnIt(String file, String modules) throws Exception {
         write(file, "changed");

@@ -6,6 +6,7 @@ import dev.quorate.junit.ports.Ports;
 import dev.quorate.objects.LocalEffectsOnly;
 import dev.quorate.objects.ObjectSimulation;
 import dev.quorate.simulator.Simulation;
+import dev.quorate.testing.Patience;
 import dev.quorate.testing.Programs;
 import java.io.File;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class ModulePathTest {
     private static final Pattern ONLY_FOR_TESTS = Pattern.compile(
-            ".*(/tools/|kv\\.jar|/bft-junit/|-testkit/|/(junit|jqwik|assertj|awaitility|hamcrest|archunit|byte-buddy|open-?test|apiguardian|surefire)[^/]*\\.jar).*");
+            ".*(/tools/(?!jackson/)|kv\\.jar|/bft-junit/|-testkit/|/(junit|jqwik|assertj|awaitility|hamcrest|archunit|byte-buddy|open-?test|apiguardian|surefire)[^/]*\\.jar).*");
     private static final String OPTIONS =
             "--enable-native-access=rocksdbjni,com.amazon.corretto.crypto.provider,io.netty.common";
 
@@ -35,7 +36,7 @@ class ModulePathTest {
             requires dev.quorate.gateway;
             requires dev.quorate.monitor;
 
-            opens com.example.seats to dev.quorate.core, dev.quorate.objects, dev.quorate.gateway;
+            opens com.example.seats to dev.quorate.core, dev.quorate.objects, dev.quorate.operator, dev.quorate.gateway;
         }
         """;
 
@@ -73,8 +74,8 @@ class ModulePathTest {
             }
 
             static void callGateway(String dir, String port) throws Exception {
-                Thread.startVirtualThread(() -> OperatorCommand.execute("seats", () -> ObjectService.of(Seats.class, SeatPlan::new),
-                        List.of(new GatewayCommand(Seats.class)), "gateway", dir, "--client", "1", "--http", port));
+                Thread.startVirtualThread(() -> System.exit(OperatorCommand.execute("seats", () -> ObjectService.of(Seats.class, SeatPlan::new),
+                        List.of(new GatewayCommand(Seats.class)), "gateway", dir, "--client", "1", "--http", port)));
                 while (true) {
                     try {
                         String token = Files.readString(Path.of(dir, "gateway.token")).strip();
@@ -135,6 +136,30 @@ class ModulePathTest {
         assertThat(Programs.filesIn(dir.resolve("cluster")))
                 .as("RocksDB's files")
                 .anyMatch(file -> file.endsWith("CURRENT"));
+    }
+
+    @Test
+    void aTrialStartsItsReplicasAsModules() throws Exception {
+        String classes = dir.resolve("classes").toString();
+        List<String> javac = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", classes, "-p", libraries()));
+        javac.add(Files.writeString(dir.resolve("module-info.java"), DESCRIPTOR).toString());
+        Programs.filesIn(Sources.ROOT.resolve("starter/src/main/java")).forEach(file -> javac.add(file.toString()));
+        Programs.tool("javac", javac);
+        ProcessBuilder command = new ProcessBuilder(
+                Programs.JAVA, "-XX:TieredStopAtLevel=1", "-p", classes + File.pathSeparator + libraries(), OPTIONS);
+        command.command()
+                .addAll(List.of("-m", "com.example.seats/com.example.seats.Main", "trial", "data", "--http=0"));
+        command.command().add("--base-port=" + GuideReader.firstOfConsecutivePorts(4));
+        Path log = dir.resolve("log");
+
+        Daemon trial = Daemon.start(command.directory(dir.toFile()), log);
+        try {
+            Patience.eventually()
+                    .until(() -> !trial.isRunning() || Sources.read(log).contains("curl"));
+            assertThat(log).content().contains("/Seats/book");
+        } finally {
+            trial.stop();
+        }
     }
 
     /** A modular program has only the modules that it resolves. */

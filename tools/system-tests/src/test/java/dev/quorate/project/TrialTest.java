@@ -100,10 +100,10 @@ class TrialTest {
     void itServesWithoutAWarningKeepsItsDataAndLeavesNoProcess(String protocol, int replicas) throws Exception {
         String output = start(trial(protocol));
         assertThat(output).contains("only for trials").doesNotContainIgnoringCase("warn");
-        assertThat(typeLastLineOf(output)).endsWith("true");
         assertThat(Sources.read(dir.resolve("my data/gateway.log")))
                 .contains("INFO")
                 .doesNotContain("WARN");
+        assertThat(typeLastLineOf(output)).endsWith("true");
         Daemon first = trials.getFirst();
         List<ProcessHandle> children = first.process().children().toList();
         assertThat(children).hasSize(replicas + 1);
