@@ -137,7 +137,7 @@ final class ClusterView {
         Function<ReplicaId, ReplicaHealth> shown =
                 id -> awaited.contains(id) && !known.get(id).isKilled() ? ReplicaHealth.STARTING : health.health(id);
         Verdict verdict =
-                Verdict.of(cluster, answers, shown, id -> known.get(id).isLiar());
+                Verdict.of(cluster, health, answers, shown, id -> known.get(id).isLiar());
         List<Json> replicas = cluster.replicas().stream()
                 .map(replica -> describe(replica, shown.apply(replica.id()), known.get(replica.id()))
                         .with("caught", health.isFaulty(replica.id())))

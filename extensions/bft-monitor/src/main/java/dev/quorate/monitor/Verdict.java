@@ -24,10 +24,10 @@ record Verdict(State state, String summary, List<String> reasons) {
     /** @param shown a replica's health as the page shows it */
     static Verdict of(
             ClusterConfig cluster,
+            ClusterHealth health,
             Map<ReplicaId, ReplicaStatus> answers,
             Function<ReplicaId, ReplicaHealth> shown,
             Predicate<ReplicaId> lies) {
-        ClusterHealth health = ClusterHealth.of(cluster, answers);
         List<String> reasons = Stream.concat(
                         cluster.replicas().stream()
                                 .flatMap(replica -> problemOf(replica, health, answers, shown, lies).stream()),

@@ -3,7 +3,7 @@ package dev.quorate.operator.cli;
 import dev.quorate.crypto.threads.Schedulers;
 import picocli.CommandLine.Option;
 
-/** The hidden option that ends a server with the process that has started it. Its input ends even if that was killed. */
+/** The hidden option that stops a server at the end of its input. That end comes when its parent process exits, even after a kill. */
 public final class EndOfInput {
     public static final String OPTION = "--until-end-of-input";
 

@@ -98,7 +98,7 @@ public final class OneLineErrors implements IParameterExceptionHandler, IExecuti
             return PrivateFiles.explain(io);
         }
         if (e instanceof UnfitException) {
-            return e.getMessage().replaceAll("\\R\\s*", " "); // Its remedy is on a later line.
+            return Text.oneLine(e.getMessage());
         }
         if (expected.stream().anyMatch(type -> type.isInstance(e))) {
             return e.getMessage();

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 public final class Startup {
     private static final Set<List<String>> ASKS_FOR_VERSION = Set.of(List.of("--version"), List.of("-V"));
 
-    /** This command runs others. */
+    /** This command runs others, so picocli has to know all of them. */
     public static final String TRIAL = "trial";
 
     private Startup() {}

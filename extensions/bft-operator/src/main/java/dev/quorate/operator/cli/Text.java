@@ -57,6 +57,11 @@ public final class Text {
         return line.toString();
     }
 
+    /** Joins the lines of a message, so that a remedy on a later line is not cut off. */
+    public static String oneLine(String message) {
+        return message.replaceAll("\\R\\s*", " ");
+    }
+
     /** A path as one writes it in a shell. */
     public static String quote(Path path) {
         return PrivateFiles.quote(path);

@@ -24,6 +24,7 @@ import dev.quorate.operator.cli.HttpAddress;
 import dev.quorate.operator.cli.LogLevel;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ReplicaChoice;
+import dev.quorate.operator.cli.Text;
 import dev.quorate.operator.found.JoinCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -164,7 +165,7 @@ public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
                     : Program.of(spec).service(choice.path()).orElseThrow();
         } catch (ConfigException | IllegalArgumentException e) {
             // The message may list several mistakes in the service's classes, each on a line.
-            throw CliException.mistake(String.valueOf(e.getMessage()).replaceAll("\\R\\s*", " "), e);
+            throw CliException.mistake(Text.oneLine(String.valueOf(e.getMessage())), e);
         }
     }
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Makes the command lines that start further processes with this one's Java and classes. */
 public final class OwnProgram {
-    /** Properties, the heap and modules. A debugger's port, for one, could not be shared. */
+    /** Children inherit properties, and options for the JVM and for modules. They could not share an agent, such as a debugger. */
     private static final List<String> INHERITED = List.of("-D", "-X", "--");
 
     /** A busy replica uses all of its heap, and Java's default for five processes exceeds the machine's memory. */
@@ -31,7 +31,7 @@ public final class OwnProgram {
                 .toList();
     }
 
-    /** Runs the {@code main} method that has led here, with this process's options. The name of one of the command's siblings may follow. */
+    /** Starts this program again with this process's options. The caller appends a command, such as {@code replica}. */
     static List<String> again(CommandSpec command) {
         StackFrame first = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.reduce((_, caller) -> caller))

@@ -175,15 +175,14 @@ public final class TrialCommand implements Callable<Integer> {
     private String suggestion() {
         String program = Program.of(spec).startedAs();
         return KnownService.ifAvailable(spec).map(Contents::interfaces).orElse(List.of()).stream()
-                .flatMap(type -> JsonMethod.of(type, type).stream()
-                        .flatMap(method ->
-                                ExampleCall.arguments(
-                                                method.parameters(),
-                                                method.remote().isReadOnly())
-                                        .stream()
-                                        .map(json -> type.getSimpleName() + "." + method.name() + " '" + json + "'")))
+                .flatMap(type -> JsonMethod.of(type, type).stream().flatMap(method -> exampleOf(type, method).stream()))
                 .findFirst()
                 .map(call -> program + " call " + Text.quote(path) + " " + call)
                 .orElse(program + " status " + Text.quote(path));
+    }
+
+    private static Optional<String> exampleOf(Class<?> type, JsonMethod method) {
+        return ExampleCall.arguments(method.parameters(), method.remote().isReadOnly())
+                .map(json -> type.getSimpleName() + "." + method.name() + " '" + json + "'");
     }
 }

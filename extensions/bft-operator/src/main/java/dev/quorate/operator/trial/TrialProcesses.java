@@ -30,7 +30,7 @@ final class TrialProcesses implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "end-trial"));
     }
 
-    /** @param name as in its line "… listens" */
+    /** @param name what the process calls itself when it says that it listens */
     ChildProcess start(String name, String... arguments) throws IOException {
         List<String> command = Stream.of(program, List.of(arguments), List.of(EndOfInput.OPTION))
                 .flatMap(List::stream)
@@ -43,7 +43,7 @@ final class TrialProcesses implements AutoCloseable {
         return folder.resolve(name.replace(' ', '-') + ending);
     }
 
-    /** Only then writes the processes' ids, or a second trial in the same directory would replace those of the first. */
+    /** Writes the pid files once all processes listen. A second trial in the same directory fails before that, and leaves them alone. */
     void awaitListening() throws IOException, InterruptedException {
         for (ChildProcess process : all) {
             process.awaitListening();
@@ -72,7 +72,9 @@ final class TrialProcesses implements AutoCloseable {
     }
 
     private synchronized boolean reportEnds(PrintWriter out) {
-        for (ChildProcess ended : forgetEnded()) {
+        for (ChildProcess ended :
+                withPidFiles.stream().filter(process -> !process.isAlive()).toList()) {
+            forget(ended);
             out.printf(
                     "%s has ended with exit code %d; its log is %s. The next trial starts it again.%n",
                     ended.name(), ended.exitCode(), ended.log());
@@ -83,13 +85,10 @@ final class TrialProcesses implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Deletes their files at once, since another program may get such an id. */
-    private List<ChildProcess> forgetEnded() {
-        List<ChildProcess> ended =
-                withPidFiles.stream().filter(process -> !process.isAlive()).toList();
-        ended.forEach(process -> file(process.name(), ".pid").toFile().delete());
-        withPidFiles.removeAll(ended);
-        return ended;
+    /** Deletes its pid file at once, because another program may get that id. */
+    private void forget(ChildProcess ended) {
+        file(ended.name(), ".pid").toFile().delete();
+        withPidFiles.remove(ended);
     }
 
     /** Sends SIGTERM, and waits. Each process limits the time that it takes to stop. */
@@ -98,7 +97,6 @@ final class TrialProcesses implements AutoCloseable {
         isClosed = true;
         all.forEach(process -> process.handle().destroy());
         all.forEach(process -> process.handle().onExit().join());
-        withPidFiles.forEach(process -> file(process.name(), ".pid").toFile().delete());
-        withPidFiles.clear();
+        List.copyOf(withPidFiles).forEach(this::forget);
     }
 }

@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 
 /**
  * The one replica of {@code kv play} that may lie or have a corrupt state. A second would exceed what the cluster tolerates, and could
- * get the honest replicas blamed. So a replica counts from its order on, until it has said that no effect is left. Thread-safe.
+ * get the honest replicas blamed. A replica counts as faulty from its first order until it reports that no effect is left. Thread-safe.
  */
 final class Tampering {
     /** @param falseAnswer its last answer, if that was wrong */
     private record Suspect(ReplicaId id, Order order, Optional<String> falseAnswer) {}
 
-    /** To each replica's present process. */
+    /** How many orders each replica has been given since it started. */
     private final Map<ReplicaId, Integer> ordersGiven = new TreeMap<>();
 
     private Optional<Suspect> last = Optional.empty();
