@@ -36,7 +36,8 @@ import java.util.Set;
  * <p>It tracks state parts and frames above 16 KiB after the faults heal.
  * Frames are <i>copies</i> if they bring one receiver the same batch for the same position, or the same request, result or
  * part, whatever the sender or message type. A Byzantine primary may propose one batch at many positions, and each needs its proposal.
- * A proposal's stripes together are its first copy. Counting begins afresh with each start, epoch and view.
+ * A proposal's stripes together are its first copy. Counting begins afresh with each start, epoch and view, and leaves out
+ * the answers to {@linkplain OldFetches fetches from before}.
  *
  * <p>At most two copies may be in flight on a link. Without faulty members, later copies may also total no more bytes than the
  * first copies, plus two of the largest frames per replica. Forwarded requests do not count towards that total after a PBFT
@@ -78,6 +79,7 @@ public final class RepeatsChecker {
     private boolean isStopped;
 
     private final RefusedProposals refused = new RefusedProposals();
+    private final OldFetches oldFetches = new OldFetches();
 
     public RepeatsChecker(World world, RunPlan plan, ClusterView cluster) {
         this.world = world;
@@ -118,18 +120,27 @@ public final class RepeatsChecker {
             int bulk = message instanceof Stripe stripe
                     ? stripe.proposalBytes()
                     : frame.frame().length();
-            if ((bulk > BULK_BYTES || hasState) && isJudged(frame)) {
+            boolean answersOldFetch = oldFetches.removeAnsweredBy(frame.from(), frame.to(), message);
+            if (frame.sentAtNanos() <= countedSinceNanos()) {
+                noteOld(frame, message);
+            } else if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
                 judge(frame, message);
             }
         }
     }
 
+    private long countedSinceNanos() {
+        return Math.max(sinceNanos, cluster.calmSinceNanos());
+    }
+
+    private void noteOld(SimEvent.Delivered frame, Message message) {
+        if (frame.atNanos() > countedSinceNanos() && isJudged(frame)) {
+            oldFetches.add(frame.from(), frame.to(), message);
+        }
+    }
+
     private boolean isJudged(SimEvent.Delivered frame) {
-        return !isStopped
-                && plan.healed().reordering() == 0
-                && frame.sentAtNanos() > Math.max(sinceNanos, cluster.calmSinceNanos())
-                && isCorrect(frame.from())
-                && isCorrect(frame.to());
+        return !isStopped && plan.healed().reordering() == 0 && isCorrect(frame.from()) && isCorrect(frame.to());
     }
 
     private boolean isCorrect(Peer member) {
