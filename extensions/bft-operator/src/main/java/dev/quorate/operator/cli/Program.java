@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -17,9 +18,6 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 @FunctionalInterface
 public interface Program {
-    /** Marks Quorate's command {@code replica}. A program's own command of that name may take other arguments. */
-    interface RunsReplica {}
-
     /** The program of a command. */
     static Program of(CommandSpec command) {
         CommandSpec top = command.root();
@@ -34,11 +32,17 @@ public interface Program {
 
             @Override
             public Optional<String> startCommand(Path folder, int replica) {
-                return Optional.ofNullable(top.subcommands().get("replica"))
-                        .filter(each -> each.getCommandSpec().userObject() instanceof RunsReplica)
-                        .map(each -> startedAs() + " replica " + Text.quote(folder) + " " + replica);
+                return hasServer(top, "replica")
+                        ? Optional.of(startedAs() + " replica " + Text.quote(folder) + " " + replica)
+                        : Optional.empty();
             }
         };
+    }
+
+    /** Whether a subcommand is Quorate's {@code replica} or {@code gateway}. A program's own command of that name takes other arguments. */
+    static boolean hasServer(CommandSpec parent, String name) {
+        CommandLine command = parent.subcommands().get(name);
+        return command != null && command.getCommandSpec().findOption(EndOfInput.OPTION) != null;
     }
 
     /** Prints a warning on standard error, after the program's name. */

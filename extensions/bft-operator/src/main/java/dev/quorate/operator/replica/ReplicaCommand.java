@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
             "2:invalid arguments or input file",
             "143:graceful shutdown after SIGTERM"
         })
-public class ReplicaCommand implements Callable<Integer>, Program.RunsReplica {
+public class ReplicaCommand implements Callable<Integer> {
     protected static final long CHECK_MILLIS = 200;
 
     private final Optional<Supplier<? extends ReplicatedService>> service;

@@ -9,7 +9,6 @@ import dev.quorate.core.Protocol;
 import dev.quorate.core.config.ChangeText;
 import dev.quorate.objects.inspect.Contents;
 import dev.quorate.operator.cli.CliException;
-import dev.quorate.operator.cli.EndOfInput;
 import dev.quorate.operator.cli.KnownService;
 import dev.quorate.operator.cli.Program;
 import dev.quorate.operator.cli.ProtocolName;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -87,10 +85,8 @@ public final class TrialCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    /** Whether the program has Quorate's command of this name. */
-    private boolean has(String name) {
-        CommandLine command = spec.parent().subcommands().get(name);
-        return command != null && command.getCommandSpec().findOption(EndOfInput.OPTION) != null;
+    private boolean has(String server) {
+        return Program.hasServer(spec.parent(), server);
     }
 
     private int create() {

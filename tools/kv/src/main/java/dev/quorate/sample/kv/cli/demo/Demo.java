@@ -91,7 +91,7 @@ final class Demo {
         }
         cluster.close();
         step("Done after %s. Everything has been removed again.", Seconds.show(since(start)));
-        say("To run a cluster yourself: %s init my-cluster", KvProgram.COMMAND);
+        say("To run a cluster yourself: %s trial my-cluster", KvProgram.COMMAND);
     }
 
     private void startReplicas(BftClient client, ReplicaId liar) throws IOException, InterruptedException {
