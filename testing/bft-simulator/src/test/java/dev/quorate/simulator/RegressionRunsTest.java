@@ -12,13 +12,18 @@ import dev.quorate.core.Limits;
 import dev.quorate.core.Protocol;
 import dev.quorate.core.ReplicaId;
 import dev.quorate.core.client.ClientEvent;
+import dev.quorate.core.message.MessageType;
+import dev.quorate.core.message.StatePart;
+import dev.quorate.core.wire.Envelope;
 import dev.quorate.core.wire.Peer;
+import dev.quorate.core.wire.Validation;
 import dev.quorate.simulator.byzantine.ByzantineKind;
 import dev.quorate.simulator.fault.Fault;
 import dev.quorate.simulator.fault.FaultyReplica;
 import dev.quorate.simulator.fault.Feature;
 import dev.quorate.simulator.fault.PlannedChange;
 import dev.quorate.simulator.fault.Trigger;
+import dev.quorate.simulator.journal.SimEvent;
 import dev.quorate.simulator.network.LinkConditions;
 import dev.quorate.simulator.node.SimReplica;
 import dev.quorate.simulator.node.World;
@@ -282,6 +287,63 @@ final class RegressionRunsTest {
     @Tag("long")
     void aReplicaThatKnowsNoMemberAnyMoreCatchesUpWithTheCurrentConfiguration() {
         replacing(2, Seeds.replicas(2)).firstReaching(Situation.REPLICA_STRANDED);
+    }
+
+    /** A replica asks for a manifest in each of several lives. These fetches are held until the faults heal. */
+    @Test
+    @Tag("long")
+    void aSourceMayAnswerTheFetchesOfSeveralLivesAtOnce() {
+        long healNanos = 4 * SECOND;
+        List<Peer> asker = Seeds.replicas(2);
+        List<SimEvent.Delivered> manifests = new ArrayList<>();
+        Seeds.of(only(MINBFT).mild().watchedBy(world -> {
+                    manifests.clear();
+                    world.journal().listen(event -> {
+                        if (event instanceof SimEvent.Delivered frame && isManifest(frame)) {
+                            manifests.add(frame);
+                        }
+                    });
+                    holdStateFetches(world, healNanos);
+                }))
+                .where(plan -> plan.limits().get(Limit.CHECKPOINT_INTERVAL) <= 8
+                        && plan.healed().reordering() == 0)
+                .timely(healNanos)
+                .edited(draft -> draft.clients = List.of(ClientPlan.of(40)))
+                .withFaults(
+                        new Fault(0, Fault.Kind.CRASH, MILLI, 2 * SECOND, asker, 0),
+                        new Fault(1, Fault.Kind.CRASH, 2_600 * MILLI, MILLI, asker, 0),
+                        new Fault(2, Fault.Kind.CRASH, 3_200 * MILLI, MILLI, asker, 0))
+                .maxRuns(10)
+                .first(run -> manifests.stream().anyMatch(last -> inTransitWith(last, manifests) >= 3));
+    }
+
+    /** Everything else passes, so that each life learns that it is behind. */
+    private static void holdStateFetches(World world, long untilNanos) {
+        world.network().intercept((packet, to) -> {
+            boolean isHeld = world.now() < untilNanos
+                    && Envelope.unverified(packet.frame())
+                            .filter(envelope -> envelope.type() == MessageType.FETCH_STATE)
+                            .isPresent();
+            if (isHeld) {
+                world.scheduler().at(untilNanos, () -> world.network().transmit(packet, to));
+            }
+            return isHeld;
+        });
+    }
+
+    private static boolean isManifest(SimEvent.Delivered frame) {
+        return frame.validation() instanceof Validation.Accepted accepted
+                && accepted.message().message() instanceof StatePart part
+                && part.part() == 0
+                && !part.content().isEmpty();
+    }
+
+    /** How many copies of a frame were on its link once it was sent, including itself. */
+    private static long inTransitWith(SimEvent.Delivered frame, List<SimEvent.Delivered> frames) {
+        return frames.stream()
+                .filter(copy -> copy.to().equals(frame.to()) && copy.frame().equals(frame.frame()))
+                .filter(copy -> copy.sentAtNanos() <= frame.sentAtNanos() && copy.atNanos() > frame.sentAtNanos())
+                .count();
     }
 
     /** The first replicas of three are replaced one by one, while somebody is cut off. */
