@@ -120,10 +120,12 @@ public final class RepeatsChecker {
             int bulk = message instanceof Stripe stripe
                     ? stripe.proposalBytes()
                     : frame.frame().length();
-            boolean answersOldFetch = oldFetches.removeAnsweredBy(frame.from(), frame.to(), message);
             if (frame.sentAtNanos() <= countedSinceNanos()) {
                 noteOld(frame, message);
-            } else if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
+                return;
+            }
+            boolean answersOldFetch = oldFetches.removeAnsweredBy(frame.from(), frame.to(), message);
+            if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
                 judge(frame, message);
             }
         }
