@@ -99,6 +99,8 @@ class LeavingTest {
 
     private static void assertGrantedTo(String name, TestCluster cluster) {
         cluster.advance(Duration.ofDays(2));
+        cluster.await(
+                "the timer to fire", () -> !deeds(cluster, 0).owner("mill").isEmpty());
         assertThat(deeds(cluster, 0).owner("mill")).isEqualTo(name);
         cluster.awaitCaughtUp();
     }
@@ -183,7 +185,8 @@ class LeavingTest {
     @EnumSource(Protocol.class)
     void anErasedValueLeavesNewBackupsThoughItsReaderNeverCloses(Protocol protocol) throws IOException {
         String person = "Zq7ReadXw9K";
-        try (TestCluster cluster = parties(protocol).open()) {
+        // Replicas keep only the results of ordered reads.
+        try (TestCluster cluster = parties(protocol).fastReads(false).open()) {
             cluster.change(change -> change.mayBackUp(new ClientId(0), true));
             deeds(cluster, 0).put("mill", person);
             assertThat(deeds(cluster, 1).owner("mill")).isEqualTo(person);
