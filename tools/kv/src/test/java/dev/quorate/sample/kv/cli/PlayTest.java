@@ -62,7 +62,7 @@ class PlayTest {
         assertThat(browser.evaluate("document.documentElement.scrollWidth <= " + width))
                 .isEqualTo("true");
         press("reform replica 2");
-        eventually().until(() -> browser.text("#events").contains("replica 2 gives true answers again"));
+        awaitEvent("replica 2 gives true answers again");
 
         for (int repairs = 1; repairs <= 3; repairs++) {
             press("corrupt replica 1");
@@ -106,7 +106,7 @@ class PlayTest {
         assertThat(isDisabled("corrupt replica 2")).isTrue();
 
         press("start replica 3");
-        eventually().until(() -> browser.text("#events").contains("replica 1 gives true answers again"));
+        awaitEvent("replica 1 gives true answers again");
         eventually().until(() -> browser.text("#banner").contains("4 of 4 replicas work"));
     }
 
@@ -121,13 +121,17 @@ class PlayTest {
 
         press("resume replica 1");
         press("reform replica 0");
-        eventually().until(() -> browser.text("#events").contains("replica 0 gives true answers again"));
+        awaitEvent("replica 0 gives true answers again");
         press("kill replica 2");
         press("start replica 2");
         eventually().until(() -> browser.text("#banner").contains("3 of 3 replicas work"));
         assertThat(browser.text("#events"))
                 .contains("replica 2: ready → killed")
                 .doesNotContain("no answer");
+    }
+
+    private void awaitEvent(String text) {
+        eventually().untilAsserted(() -> assertThat(browser.text("#events")).contains(text));
     }
 
     private void awaitRepairs(int count) {

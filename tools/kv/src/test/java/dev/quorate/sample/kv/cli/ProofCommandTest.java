@@ -159,7 +159,7 @@ class ProofCommandTest {
         assertThat(shown(0, dir)).contains("value: blue 2");
         ends(0, "put", dir, "color", "red");
         ends(0, "get", dir, "color", "--proof", proof);
-        assertThat(ends(2, "check-proof", founding, proof).err()).contains("your cluster.yaml is older");
+        assertThat(shown(0, founding)).as("its signers have kept their keys").contains("value: red");
         assertThat(shown(0, dir)).contains("value: red");
 
         stop(replicas.remove(replicas.get(0).status().primary().value()));
