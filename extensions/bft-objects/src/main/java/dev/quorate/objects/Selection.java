@@ -17,6 +17,7 @@ public final class Selection<K, V> {
     /**
      * One page of a selection, which a method can return as it is.
      *
+     * @param <R> the type of a row
      * @param next the cursor for the next page; empty after the last one. It shows the keys of the page's last row
      */
     public record Page<R>(List<R> rows, Optional<String> next) {}

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #isComplete}. Never change the function: add another index, and end this one with {@link UntilVersion}.
  *
  * @param <S> the type of the search key
+ * @param <K> the type of the map's keys
+ * @param <V> the type of the map's values
  * @since 3.0
  */
 public final class StoredIndex<S, K, V> implements Selectable<S, K, V> {
