@@ -65,8 +65,9 @@ class KubernetesTest {
             for (String file : List.of("kubernetes.yaml", "kubernetes-tools.yaml")) {
                 plane.file(file, DeployFiles.read(file));
             }
-            plane.file("cluster.yaml", "");
-            plane.file("replica-2.key", "");
+            for (String file : List.of("cluster.yaml", "settings.list", "replica-2.key")) {
+                plane.file(file, "");
+            }
 
             follow("--from-literal=new=true\n", pod(2), INITIALIZED);
             assertThat(plane.kubectl("get", "secrets", "-o", "name")).isEqualTo("secret/seats-2");
