@@ -17,24 +17,36 @@ import java.util.List;
 final class OldFetches {
     private record Fetch(Peer asker, Peer source, Object item) {}
 
-    private final List<Fetch> unanswered = new ArrayList<>();
+    private record Arrival(Fetch fetch, long atNanos) {}
+
+    private final List<Arrival> unanswered = new ArrayList<>();
 
     /** Notes a message from before the count. */
-    void add(Peer from, Peer to, Message message) {
+    void add(Peer from, Peer to, Message message, long arrivedNanos) {
         if (message instanceof FetchState fetch) {
-            unanswered.add(new Fetch(from, to, List.of(fetch.sequenceNumber(), fetch.part(), fetch.nodes())));
+            Object part = List.of(fetch.sequenceNumber(), fetch.part(), fetch.nodes());
+            unanswered.add(new Arrival(new Fetch(from, to, part), arrivedNanos));
         } else if (message instanceof FetchBatch fetch) {
-            unanswered.add(new Fetch(from, to, new BatchId(fetch.sequenceNumber(), fetch.digest())));
+            Object batch = new BatchId(fetch.sequenceNumber(), fetch.digest());
+            unanswered.add(new Arrival(new Fetch(from, to, batch), arrivedNanos));
         }
     }
 
     /** Removes the fetch that a message answers. Returns whether there was one. */
-    boolean removeAnsweredBy(Peer from, Peer to, Message message) {
+    boolean removeAnsweredBy(Peer from, Peer to, Message message, long sentNanos) {
         return switch (message) {
             case StatePart part ->
-                unanswered.remove(new Fetch(to, from, List.of(part.sequenceNumber(), part.part(), part.nodes())));
-            case BatchBody body -> unanswered.remove(new Fetch(to, from, BatchId.of(body)));
+                remove(new Fetch(to, from, List.of(part.sequenceNumber(), part.part(), part.nodes())), sentNanos);
+            case BatchBody body -> remove(new Fetch(to, from, BatchId.of(body)), sentNanos);
             default -> false;
         };
+    }
+
+    private boolean remove(Fetch fetch, long answeredNanos) {
+        return unanswered.stream()
+                .filter(arrival -> arrival.fetch().equals(fetch) && arrival.atNanos() <= answeredNanos)
+                .findFirst()
+                .map(unanswered::remove)
+                .orElse(false);
     }
 }

@@ -120,12 +120,11 @@ public final class RepeatsChecker {
             int bulk = message instanceof Stripe stripe
                     ? stripe.proposalBytes()
                     : frame.frame().length();
+            boolean answersOldFetch =
+                    oldFetches.removeAnsweredBy(frame.from(), frame.to(), message, frame.sentAtNanos());
             if (frame.sentAtNanos() <= countedSinceNanos()) {
                 noteOld(frame, message);
-                return;
-            }
-            boolean answersOldFetch = oldFetches.removeAnsweredBy(frame.from(), frame.to(), message);
-            if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
+            } else if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
                 judge(frame, message);
             }
         }
@@ -137,7 +136,7 @@ public final class RepeatsChecker {
 
     private void noteOld(SimEvent.Delivered frame, Message message) {
         if (frame.atNanos() > countedSinceNanos() && isJudged(frame)) {
-            oldFetches.add(frame.from(), frame.to(), message);
+            oldFetches.add(frame.from(), frame.to(), message, frame.atNanos());
         }
     }
 

@@ -22,6 +22,7 @@ class OldFetchesTest {
     private static final ReplicaId SOURCE = new ReplicaId(1);
     private static final ReplicaId ASKER = new ReplicaId(2);
     private static final SequenceNumber AT = new SequenceNumber(8);
+    private static final long ARRIVAL = 1_000;
     private static final Batch BATCH = Batches.nullBatch();
     private static final Bytes CONTENT = Observations.bytes("state");
     private static final FetchState FETCH = new FetchState(ASKER, AT, 0, List.of());
@@ -30,11 +31,11 @@ class OldFetchesTest {
     private final OldFetches fetches = new OldFetches();
 
     private void arrives(Message fetch) {
-        fetches.add(new Peer.OfReplica(ASKER), new Peer.OfReplica(SOURCE), fetch);
+        fetches.add(new Peer.OfReplica(ASKER), new Peer.OfReplica(SOURCE), fetch, ARRIVAL);
     }
 
     private boolean excuses(ReplicaId from, ReplicaId to, Message answer) {
-        return fetches.removeAnsweredBy(new Peer.OfReplica(from), new Peer.OfReplica(to), answer);
+        return fetches.removeAnsweredBy(new Peer.OfReplica(from), new Peer.OfReplica(to), answer, ARRIVAL);
     }
 
     private boolean excuses(Message answer) {
@@ -77,5 +78,14 @@ class OldFetchesTest {
 
         arrives(new FetchBatch(ASKER, AT, BATCH.digest()));
         assertThat(List.of(excuses(body), excuses(body))).containsExactly(true, false);
+    }
+
+    @Test
+    void whatWasSentBeforeAFetchArrivedDoesNotAnswerIt() {
+        arrives(FETCH);
+
+        assertThat(fetches.removeAnsweredBy(new Peer.OfReplica(SOURCE), new Peer.OfReplica(ASKER), PART, ARRIVAL - 1))
+                .isFalse();
+        assertThat(excuses(PART)).isTrue();
     }
 }
