@@ -70,7 +70,8 @@ public final class TrustOptions {
         doubts.add(doubts.size() < MAX_DOUBTS || doubts.contains(doubt) ? doubt : "further warnings are omitted");
     }
 
-    Map<String, Object> remarks(ExecutedCall call) {
+    /** The members that say how far the keys that signed a call are known. */
+    public Map<String, Object> remarks(ExecutedCall call) {
         return historyOption.remarks(history, call);
     }
 

@@ -90,7 +90,9 @@ final class KvCheckProofCommand implements Callable<Integer> {
         out.println("valid at position " + proven.position().value() + " in epoch " + proven.epoch());
         read.ifPresent(call -> out.println("read at " + call.time() + " by " + call.client()
                 + call.clientName().map(name -> " (" + name + ")").orElse("")));
-        evidence.trust().historyEnd().forEach((name, value) -> out.println(name + ": " + value));
+        read.map(evidence.trust()::remarks)
+                .orElseGet(evidence.trust()::historyEnd)
+                .forEach((name, value) -> out.println(name + ": " + value));
         if (!proven.isSingleKey() || proven.more()) {
             printRange(proven, out);
         } else if (proven.entries().isEmpty()) {

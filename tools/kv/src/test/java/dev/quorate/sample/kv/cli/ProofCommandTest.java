@@ -159,8 +159,8 @@ class ProofCommandTest {
         assertThat(shown(0, dir)).contains("value: blue 2");
         ends(0, "put", dir, "color", "red");
         ends(0, "get", dir, "color", "--proof", proof);
-        assertThat(shown(0, founding)).as("its signers have kept their keys").contains("value: red");
-        assertThat(shown(0, dir)).contains("value: red");
+        assertThat(shown(0, founding)).containsExactly("epochVerified: false", "key: color", "value: red");
+        assertThat(shown(0, dir)).containsExactly("key: color", "value: red");
 
         stop(replicas.remove(replicas.get(0).status().primary().value()));
         ends(0, "put", dir, "color", "green");
