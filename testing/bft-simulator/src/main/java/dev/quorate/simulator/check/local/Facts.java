@@ -105,11 +105,11 @@ final class Facts {
         };
     }
 
-    /** A restored cluster begins with the agreed time of its first state, which no batch of this run has proposed. */
+    /** After a restore or a recovery, the agreed time of an epoch's first state may come from a batch that no replica has executed. */
     void began(Observation.Began began) {
         SequenceNumber begin = began.config().epoch().begin();
         StateImage first = began.memory().states().get(begin);
-        if (first != null && times.size() == 1) {
+        if (first != null) {
             times.put(begin, Bookkeeping.headOf(first).timeMillis());
         }
     }
