@@ -46,6 +46,8 @@ final class Audit {
     /** The deadlines of the timers that have not fired, by order. */
     private final Map<Long, Instant> waiting = new TreeMap<>();
 
+    private final FailingTimers failing = new FailingTimers();
+
     /** The link before each entry. */
     private final Map<Long, Digest> links = new TreeMap<>();
 
@@ -281,12 +283,18 @@ final class Audit {
         copy.put(next++, entry);
         if (isReminder(entry)) {
             reminders.put(order(entry), entry);
+            if (entry.outcome() == CallKey.Outcome.Kind.FAILED) {
+                failing.onFirstFailure(entry.time());
+            }
             Instant deadline = waiting.remove(order(entry));
             return faultUnless(
                     deadline == null ? order(entry) <= lastUncertainOrder : !deadline.isAfter(entry.time()),
                     "a timer that is early, or does not wait");
         }
-        if (beginsBatch && !entry.isTimer() && waiting.values().stream().anyMatch(entry.time()::isAfter)) {
+        if (beginsBatch
+                && !entry.isTimer()
+                && waiting.values().stream().anyMatch(entry.time()::isAfter)
+                && !failing.retryAt(entry.time())) {
             return Optional.of("a batch that ignores a due timer");
         }
         if (!entry.method().equals("Ledger.book")) {
