@@ -24,7 +24,6 @@ final class Member {
             "-XX:TieredStopAtLevel=1",
             "-XX:ActiveProcessorCount=4",
             "--enable-native-access=ALL-UNNAMED",
-            "-DKV_LOG=INFO",
             "-Dio.netty.leakDetection.level=paranoid",
             "-Dio.netty.leakDetection.targetRecords=0");
 

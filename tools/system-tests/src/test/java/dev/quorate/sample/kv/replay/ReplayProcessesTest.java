@@ -57,14 +57,11 @@ class ReplayProcessesTest {
     }
 
     private Process launch(String heap, Class<?> program, Object first, Object second, Path log) throws IOException {
-        Process process = Programs.java(
-                        program,
-                        List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-DKV_LOG=info"),
-                        first.toString(),
-                        second.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        ProcessBuilder command = Programs.java(
+                program, List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1"), first.toString(), second.toString());
+        command.environment().put("LOG_LEVEL", "INFO");
+        Process process =
+                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         processes.add(process);
         return process;
     }
