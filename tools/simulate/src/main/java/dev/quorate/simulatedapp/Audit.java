@@ -2,6 +2,7 @@ package dev.quorate.simulatedapp;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorate.core.CallKey;
+import dev.quorate.core.ClientId;
 import dev.quorate.core.SequenceNumber;
 import dev.quorate.crypto.Digest;
 import dev.quorate.objects.ObjectClient;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -46,7 +48,8 @@ final class Audit {
     /** The deadlines of the timers that have not fired, by order. */
     private final Map<Long, Instant> waiting = new TreeMap<>();
 
-    private final FailingTimers failing = new FailingTimers();
+    /** Looked up only. */
+    private final Map<ClientId, FailingTimers> failing = new HashMap<>();
 
     /** The link before each entry. */
     private final Map<Long, Digest> links = new TreeMap<>();
@@ -284,17 +287,14 @@ final class Audit {
         if (isReminder(entry)) {
             reminders.put(order(entry), entry);
             if (entry.outcome() == CallKey.Outcome.Kind.FAILED) {
-                failing.onFirstFailure(entry.time());
+                failingOf(entry.client()).onFirstFailure(entry.time());
             }
             Instant deadline = waiting.remove(order(entry));
             return faultUnless(
                     deadline == null ? order(entry) <= lastUncertainOrder : !deadline.isAfter(entry.time()),
                     "a timer that is early, or does not wait");
         }
-        if (beginsBatch
-                && !entry.isTimer()
-                && waiting.values().stream().anyMatch(entry.time()::isAfter)
-                && !failing.retryAt(entry.time())) {
+        if (beginsBatch && !entry.isTimer() && !assumeRetriesAt(entry.time())) {
             return Optional.of("a batch that ignores a due timer");
         }
         if (!entry.method().equals("Ledger.book")) {
@@ -304,6 +304,19 @@ final class Audit {
             waiting.put(order(entry), Ledger.Book.deadline(order(entry), entry.time()));
         }
         return faultUnless(bookings.put(order(entry), entry) == null, "an order twice");
+    }
+
+    /** For a batch that shows no timer: each client with a due timer must have used its turn for a retry. */
+    private boolean assumeRetriesAt(Instant time) {
+        return waiting.keySet().stream()
+                .filter(order -> time.isAfter(waiting.get(order)))
+                .map(order -> bookings.get(order).client())
+                .distinct()
+                .allMatch(owner -> failingOf(owner).retryAt(time));
+    }
+
+    private FailingTimers failingOf(ClientId owner) {
+        return failing.computeIfAbsent(owner, _ -> new FailingTimers());
     }
 
     private static Optional<String> faultUnless(boolean holds, String fault) {

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
- * The timers whose handlers keep failing. A retry that fails leaves no journal entry, but ends its client's turn. So each retry that is
+ * One client's timers whose handlers keep failing. A retry that fails leaves no journal entry, but ends its client's turn. So each retry that is
  * due can explain one batch that shows no timer.
  */
 final class FailingTimers {

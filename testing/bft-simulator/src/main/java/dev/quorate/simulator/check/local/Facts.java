@@ -110,7 +110,7 @@ final class Facts {
         SequenceNumber begin = began.config().epoch().begin();
         StateImage first = began.memory().states().get(begin);
         if (first != null) {
-            times.put(begin, Bookkeeping.headOf(first).timeMillis());
+            times.putIfAbsent(begin, Bookkeeping.headOf(first).timeMillis());
         }
     }
 
