@@ -109,8 +109,8 @@ final class Facts {
     void began(Observation.Began began) {
         SequenceNumber begin = began.config().epoch().begin();
         StateImage first = began.memory().states().get(begin);
-        if (first != null) {
-            times.putIfAbsent(begin, Bookkeeping.headOf(first).timeMillis());
+        if (first != null && times.getOrDefault(begin, 0L) == 0) {
+            times.put(begin, Bookkeeping.headOf(first).timeMillis());
         }
     }
 
