@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The unanswered fetches that were sent before {@link RepeatsChecker} began to count, and have arrived since. A source cannot tell
- * that they are old, as when a held link delivers those of several lives at once. So each excuses one answer.
+ * The unanswered fetches that were sent before {@link RepeatsChecker} began to count, and have arrived since. For example, a held
+ * link can deliver a fetch from each of a replica's lives at once. The source cannot tell that they are old, so each excuses one answer.
  */
 final class OldFetches {
     private record Fetch(Peer asker, Peer source, Object item) {}
@@ -21,7 +21,7 @@ final class OldFetches {
 
     private final List<Arrival> unanswered = new ArrayList<>();
 
-    /** Notes a message from before the count. */
+    /** Records a message that was sent before counting began, if it is a fetch. */
     void add(Peer from, Peer to, Message message, long arrivedNanos) {
         if (message instanceof FetchState fetch) {
             Object part = List.of(fetch.sequenceNumber(), fetch.part(), fetch.nodes());

@@ -122,21 +122,14 @@ public final class RepeatsChecker {
                     : frame.frame().length();
             boolean answersOldFetch =
                     oldFetches.removeAnsweredBy(frame.from(), frame.to(), message, frame.sentAtNanos());
-            if (frame.sentAtNanos() <= countedSinceNanos()) {
-                noteOld(frame, message);
-            } else if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
-                judge(frame, message);
+            long countedSince = Math.max(sinceNanos, cluster.calmSinceNanos());
+            if (frame.sentAtNanos() > countedSince) {
+                if ((bulk > BULK_BYTES || hasState) && !answersOldFetch && isJudged(frame)) {
+                    judge(frame, message);
+                }
+            } else if (frame.atNanos() > countedSince && isJudged(frame)) {
+                oldFetches.add(frame.from(), frame.to(), message, frame.atNanos());
             }
-        }
-    }
-
-    private long countedSinceNanos() {
-        return Math.max(sinceNanos, cluster.calmSinceNanos());
-    }
-
-    private void noteOld(SimEvent.Delivered frame, Message message) {
-        if (frame.atNanos() > countedSinceNanos() && isJudged(frame)) {
-            oldFetches.add(frame.from(), frame.to(), message, frame.atNanos());
         }
     }
 
