@@ -48,7 +48,7 @@ final class Audit {
     /** The deadlines of the timers that have not fired, by order. */
     private final Map<Long, Instant> waiting = new TreeMap<>();
 
-    /** Looked up only. */
+    /** Each owner's failing timers. Never iterated over. */
     private final Map<ClientId, FailingTimers> failing = new HashMap<>();
 
     /** The link before each entry. */
@@ -306,7 +306,7 @@ final class Audit {
         return faultUnless(bookings.put(order(entry), entry) == null, "an order twice");
     }
 
-    /** For a batch that shows no timer: each client with a due timer must have used its turn for a retry. */
+    /** Assumes that each client with a due timer has spent its turn on a failed retry. Returns false if one had no retry due. */
     private boolean assumeRetriesAt(Instant time) {
         return waiting.keySet().stream()
                 .filter(order -> time.isAfter(waiting.get(order)))

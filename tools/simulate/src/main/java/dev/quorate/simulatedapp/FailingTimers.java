@@ -13,7 +13,7 @@ final class FailingTimers {
     private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(10);
 
-    /** Retries that nobody has seen can only have made both later. */
+    /** Both are lower bounds, because the journal does not show every retry. */
     private record Retry(Instant earliest, Duration delay) {}
 
     private final PriorityQueue<Retry> retries = new PriorityQueue<>(Comparator.comparing(Retry::earliest));

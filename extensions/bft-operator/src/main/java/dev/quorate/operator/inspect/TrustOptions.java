@@ -70,7 +70,7 @@ public final class TrustOptions {
         doubts.add(doubts.size() < MAX_DOUBTS || doubts.contains(doubt) ? doubt : "further warnings are omitted");
     }
 
-    /** The members that say how far the keys that signed a call are known. */
+    /** The output members that say what is known about the keys of a call's signers. */
     public Map<String, Object> remarks(ExecutedCall call) {
         return historyOption.remarks(history, call);
     }
